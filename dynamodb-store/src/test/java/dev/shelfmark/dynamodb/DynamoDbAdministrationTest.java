@@ -334,35 +334,6 @@ final class DynamoDbAdministrationTest {
     }
 
     @Test
-    void itemsThatWereNeverRewrittenSinceVersion1CanBeRead() {
-        String table = newTable();
-        dynamoDb.administration(Map.of(DynamoDbStoreConfig.TABLE, table)).migrate();
-        CatalogueStore store =
-                dynamoDb.store(dynamoDb.context(StoreListener.NONE, Map.of(DynamoDbStoreConfig.TABLE, table)));
-        store.initCatalogueId("c", "first");
-        List<Item> items = List.of(
-                Item.of("clusters", "c")
-                        .with("state", "RECOVERING")
-                        .with("revision", 2)
-                        .with("changedAt", "2026-01-01T00:00:00Z")
-                        .with("changedBy", "ada")
-                        .with("note", "replaced by cluster d"),
-                Item.of("coordination#c", "0000000001")
-                        .with("counter", 5)
-                        .with("regressedId", "")
-                        .with("seenIds", "")
-                        .with("reason", ""),
-                Item.of("coordination#c", "REGISTRATION#0000000001")
-                        .with("process", "stopped")
-                        .with("askedBy", ""));
-        items.forEach(item -> client.putItem(request -> request.tableName(table).item(item.attributes())));
-
-        assertThat(store.cluster("c").orElseThrow().condition()).isEqualTo(CatalogueCondition.REPLACED);
-        BrokerRecord broker = store.coordination("c").orElseThrow().broker(1);
-        assertThat(broker).isEqualTo(new BrokerRecord(1, 5, BrokerStatus.NONE));
-    }
-
-    @Test
     void verifyingChangesNothing() {
         String table = newTable();
         dynamoDb.administration(Map.of(DynamoDbStoreConfig.TABLE, table)).migrate();

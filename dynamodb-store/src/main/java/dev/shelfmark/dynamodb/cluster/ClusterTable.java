@@ -30,7 +30,7 @@ import java.util.Optional;
  * changedAt  "2026-01-01T00:00:00Z"
  * changedBy  "anna@example.org"
  * note       ""
- * condition  "ORDINARY", may be missing: see {@link CatalogueCondition#infer}
+ * condition  "ORDINARY"
  *
  * pk                    "heartbeats#lkc-1"
  * sk                    "0000000003", the broker's id
@@ -43,8 +43,8 @@ import java.util.Optional;
  * leaseMs               15000
  * writtenAt             "2026-01-01T00:00:00Z"
  * waitingFor            ""
- * topicManager          "RUNNING", may be missing
- * safeguardsOff         "JOURNAL: the disk is full", one line per safeguard; may be missing
+ * topicManager          "RUNNING"
+ * safeguardsOff         "JOURNAL: the disk is full", one line per safeguard
  * </pre>
  */
 public final class ClusterTable {
@@ -99,17 +99,14 @@ public final class ClusterTable {
     }
 
     public static ClusterRecord cluster(Item item) {
-        return item.parse(() -> {
-            ClusterState state = item.constant("state", ClusterState.class);
-            long revision = item.number("revision");
-            Instant changedAt = Instant.parse(item.text("changedAt"));
-            String changedBy = item.text("changedBy");
-            String note = item.text("note");
-            CatalogueCondition condition = item.has("condition")
-                    ? item.constant("condition", CatalogueCondition.class)
-                    : CatalogueCondition.infer(state, revision, note);
-            return new ClusterRecord(item.sortKey(), state, revision, changedAt, changedBy, note, condition);
-        });
+        return item.parse(() -> new ClusterRecord(
+                item.sortKey(),
+                item.constant("state", ClusterState.class),
+                item.number("revision"),
+                Instant.parse(item.text("changedAt")),
+                item.text("changedBy"),
+                item.text("note"),
+                item.constant("condition", CatalogueCondition.class)));
     }
 
     /** Replaces the broker's previous heartbeat. */
@@ -151,11 +148,7 @@ public final class ClusterTable {
                 Duration.ofMillis(item.number("leaseMs")),
                 Instant.parse(item.text("writtenAt")),
                 item.text("waitingFor"),
-                item.has("topicManager")
-                        ? item.constant("topicManager", TopicManagerStatus.class)
-                        : TopicManagerStatus.NOT_REPORTED,
-                item.has("safeguardsOff")
-                        ? Safeguard.fromLines(item.text("safeguardsOff").lines().toList())
-                        : Map.of()));
+                item.constant("topicManager", TopicManagerStatus.class),
+                Safeguard.fromLines(item.text("safeguardsOff").lines().toList())));
     }
 }

@@ -246,19 +246,14 @@ public final class ClusterDao {
     private ClusterRecord cluster(ResultSet row) throws SQLException {
         clockOffset = Duration.between(clock.instant(), Rows.instant(row, "read_at"));
         ClusterState state = StateCodes.clusterState(row.getString("state"));
-        long revision = row.getLong("revision");
-        String note = row.getString("note");
-        String condition = row.getString("condition");
         return new ClusterRecord(
                 row.getString("cluster_id"),
                 state,
-                revision,
+                row.getLong("revision"),
                 Rows.instant(row, "changed_at"),
                 row.getString("changed_by"),
-                note,
-                condition == null
-                        ? CatalogueCondition.infer(state, revision, note)
-                        : StateCodes.constant(CatalogueCondition.class, "condition of a catalogue", condition));
+                row.getString("note"),
+                StateCodes.constant(CatalogueCondition.class, "condition of a catalogue", row.getString("condition")));
     }
 
     private static BrokerHeartbeat heartbeat(ResultSet row) throws SQLException {

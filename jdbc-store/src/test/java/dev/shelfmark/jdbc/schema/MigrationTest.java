@@ -68,7 +68,7 @@ final class MigrationTest {
             assertThat(migrations
                             .filter(file -> !file.getFileName().toString().startsWith("R"))
                             .mapToInt(file -> Integer.parseInt(
-                                    file.getFileName().toString().replaceFirst("^[BV]([0-9]+)__.*", "$1")))
+                                    file.getFileName().toString().replaceFirst("^V([0-9]+)__.*", "$1")))
                             .max())
                     .hasValue(SchemaVersion.CURRENT.supported());
         }
@@ -86,23 +86,6 @@ final class MigrationTest {
                         .isInstanceOf(StoreException.SchemaMismatch.class)
                         .hasMessageContaining("first run 'shelfmark upgrade-schema' with release 0.6.0");
             }
-        }
-    }
-
-    /** Release 0.6.0 can have inherited these rows, because nothing rewrites those of a removed broker or an idle cluster. */
-    @Test
-    void rowsThatWereNeverRewrittenSinceVersion1CanBeRead() {
-        TestDatabase database = TestServer.shared().database();
-        database.execute("""
-                insert into shelfmark.cluster (cluster_id, state, revision, changed_at, changed_by, note)
-                values ('c', 'recovering', 2, now(), 'ada', 'replaced by cluster d');
-                insert into shelfmark.broker_coordination (cluster_id, broker_id, counter) values ('c', 1, 5)""");
-        try (CatalogueStore store = database.store()) {
-            store.initCatalogueId("c", "first");
-
-            assertThat(store.coordination("c").orElseThrow().brokers())
-                    .containsExactly(new BrokerRecord(1, 5, BrokerStatus.NONE));
-            assertThat(store.cluster("c").orElseThrow().condition()).isEqualTo(CatalogueCondition.REPLACED);
         }
     }
 
@@ -191,6 +174,26 @@ final class MigrationTest {
         try (StoreAdministration administration = database.administration()) {
             assertThatThrownBy(administration::migrate).isInstanceOf(StoreException.SchemaMismatch.class);
         }
+    }
+
+    @Test
+    void aMigrationWithAnotherChecksumIsRefused() {
+        TestDatabase database = TestServer.shared().database();
+        database.execute("update shelfmark.schema_history set checksum = 1 where version = '6'");
+
+        assertThatThrownBy(database::migrate)
+                .isInstanceOf(StoreException.SchemaMismatch.class)
+                .hasMessageContaining("checksum mismatch");
+    }
+
+    @Test
+    void everyTableHasAComment() {
+        assertThat(TestServer.shared().database().query("""
+                        select relname from pg_class
+                        where relnamespace = 'shelfmark'::regnamespace and relkind in ('r', 'v')
+                          and obj_description(oid, 'pg_class') is null"""))
+                .as("only Flyway's own table")
+                .containsExactly("schema_history");
     }
 
     @Test

@@ -73,13 +73,6 @@ final class Journal {
          */
         private EpochOffset highestRecorded = EpochOffset.NONE;
 
-        /**
-         * False if the file did not contain {@link #highestRecorded}, which early releases did not record. A file of
-         * 0.6.0 can still lack it, because a rewrite keeps it unknown until {@link #raiseToLocalLog} has seen the partition.
-         * We cannot use the watermark instead, because a new generation may have erased its offsets.
-         */
-        private boolean knowsHighestRecorded;
-
         /** When the catalogue was last seen to have reached the watermark. */
         private volatile long confirmedAtMs;
 
@@ -121,12 +114,6 @@ final class Journal {
 
     private void restore(JournalFile.Content saved) {
         saved.lines().forEach(line -> apply(line.key(clusterId), line));
-        for (Partition partition : partitions.values()) {
-            // In generation 0, no offsets have been erased, so the watermark shows the highest recorded offset. If the
-            // file is damaged, we also treat the offset as known, so that raiseToLocalLog can restore a lost watermark
-            // from Kafka's files.
-            partition.knowsHighestRecorded |= partition.watermark.generation() == 0 || saved.isDamaged();
-        }
         catalogueId = saved.catalogueId();
     }
 
@@ -153,11 +140,6 @@ final class Journal {
         if (partition != null && partition.isStopped && lastRemote.equals(EpochOffset.NONE)) {
             // The whole log is local, in a new replica or after tiering has ended, so forget the old offset.
             append(key, new JournalEntry.WatermarkOnly(Watermark.NONE, Optional.of(EpochOffset.NONE)));
-        } else if (partition != null && !partition.knowsHighestRecorded) {
-            // We cannot tell whether a repair has accepted a loss, so record the offset without raising the watermark.
-            append(
-                    key,
-                    new JournalEntry.WatermarkOnly(Watermark.NONE, Optional.of(lastRemote.max(partition.highestRecorded))));
         } else if (lastRemote.isAbove(partition == null ? EpochOffset.NONE : partition.highestRecorded)) {
             long version = watermark(key).minVersion();
             append(
@@ -205,15 +187,6 @@ final class Journal {
 
     /** Adds an entry. This never blocks, so call {@link #awaitSync} to be sure that the entry is on disk. */
     synchronized void append(PartitionKey key, JournalEntry entry) {
-        if (!partitions.containsKey(key)) {
-            // Without this entry, the next start would treat the highest recorded offset as unknown.
-            JournalEntry first = new JournalEntry.WatermarkOnly(Watermark.NONE, Optional.of(EpochOffset.NONE));
-            write(key, first);
-        }
-        write(key, entry);
-    }
-
-    private void write(PartitionKey key, JournalEntry entry) {
         JournalLine line = JournalLine.of(key, clock.millis(), entry);
         Partition partition = partitions.computeIfAbsent(key, unused -> new Partition());
         apply(key, line);
@@ -252,10 +225,8 @@ final class Journal {
         Watermark watermark = line.watermark();
         boolean withdrawsOffsets = line.kind() == Kind.DELETIONS && !watermark.equals(Watermark.NONE);
         partition.watermark = withdrawsOffsets ? watermark : partition.watermark.raisedTo(watermark);
-        Optional<EpochOffset> recorded = line.highestRecorded();
-        partition.knowsHighestRecorded |= recorded.isPresent();
         partition.highestRecorded =
-                recorded.orElse(partition.highestRecorded).max(Watermark.latestOf(watermark.offsets()));
+                line.highestRecorded().orElse(partition.highestRecorded).max(Watermark.latestOf(watermark.offsets()));
         if (line.kind() != Kind.WATERMARK) {
             partition.lines.add(line);
             bytes += line.size();
@@ -381,14 +352,12 @@ final class Journal {
         List<JournalLine> lines = new ArrayList<>();
         partitions.forEach((key, partition) -> {
             lines.addAll(partition.lines);
-            Optional<EpochOffset> highest =
-                    partition.knowsHighestRecorded ? Optional.of(partition.highestRecorded) : Optional.empty();
-            lines.add(JournalLine.of(
-                    key, partition.changedAtMs, new JournalEntry.WatermarkOnly(partition.watermark, highest)));
+            JournalEntry latest = new JournalEntry.WatermarkOnly(partition.watermark, Optional.of(partition.highestRecorded));
+            lines.add(JournalLine.of(key, partition.changedAtMs, latest));
             if (partition.isStopped) {
                 lines.add(JournalLine.of(key, partition.changedAtMs, new JournalEntry.Stopped()));
             }
         });
-        return new JournalFile.Content(Objects.requireNonNullElse(catalogueId, ""), lines, false);
+        return new JournalFile.Content(Objects.requireNonNullElse(catalogueId, ""), lines);
     }
 }

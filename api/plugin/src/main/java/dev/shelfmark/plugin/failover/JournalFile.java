@@ -78,10 +78,8 @@ final class JournalFile {
      * What a journal's file holds.
      *
      * @param catalogueId the catalogue that the lines are about
-     * @param isDamaged whether a line other than the last could not be read. A torn last line is harmless, because its
-     *     sync never finished, so it was never acknowledged
      */
-    record Content(String catalogueId, List<JournalLine> lines, boolean isDamaged) {}
+    record Content(String catalogueId, List<JournalLine> lines) {}
 
     private static final class Batch {
         private final List<String> lines = new ArrayList<>();
@@ -134,8 +132,8 @@ final class JournalFile {
             line.ifPresent(lines::add);
             firstUnreadable = line.isEmpty() ? Math.min(firstUnreadable, i) : firstUnreadable;
         }
-        boolean isDamaged = firstUnreadable < texts.size() - 1;
-        if (isDamaged) {
+        // A torn last line is harmless, because its sync never finished, so it was never acknowledged.
+        if (firstUnreadable < texts.size() - 1) {
             LOG.warn(
                     "Cluster {}: {} is damaged at line {}. This broker uses the intact lines, and reads Kafka's own files to find out how far each partition is tiered",
                     clusterId,
@@ -147,7 +145,7 @@ final class JournalFile {
                     clusterId,
                     path());
         }
-        return Optional.of(new Content(texts.get(first - 1).substring(CATALOGUE.length()), lines, isDamaged));
+        return Optional.of(new Content(texts.get(first - 1).substring(CATALOGUE.length()), lines));
     }
 
     /** Queues a line that the journal already has in memory. Never blocks. Pass the result to {@link #await}. */

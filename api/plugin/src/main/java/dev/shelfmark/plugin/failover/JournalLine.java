@@ -30,13 +30,12 @@ import java.util.zip.CRC32C;
  * <pre>
  * checksum kind      topic-id partition time-ms  min-version offsets raised-at (words of its kind)
  * 5e1f03aa UPLOADS   2Yx1o4nJ 7         17983…   0           4:199   17983…  4:99 segment segment …
- * 0c77b2d1 DELETIONS 2Yx1o4nJ 7         17983…   0           -       0       generation first-offset false id:state …
+ * 0c77b2d1 DELETIONS 2Yx1o4nJ 7         17983…   0           -       0       generation first-offset id:state …
  * 91d4e6b0 WATERMARK 2Yx1o4nJ 7         17983…   0           4:199   17983…  highest-recorded
  * </pre>
  *
  * <p>A segment is written as its values, separated by commas. Each line has its own checksum, so damage to one line
- * does not affect the others. The word {@code false} has no meaning any more, but the previous release expects it, and
- * must be able to read the file after a downgrade.
+ * does not affect the others.
  *
  * @param timeMs when the entry was made, in milliseconds since 1970
  */
@@ -66,7 +65,7 @@ record JournalLine(Kind kind, long timeMs, String text) {
             uploads.segments().forEach(segment -> words.add(encode(segment)));
         } else if (entry instanceof JournalEntry.Deletions deletions) {
             kind = Kind.DELETIONS;
-            words.addAll(List.of(deletions.generation(), deletions.firstOffset(), false));
+            words.addAll(List.of(deletions.generation(), deletions.firstOffset()));
             deletions.states().forEach((id, state) -> words.add(TextualId.of(id) + ":" + state.code()));
         } else if (entry instanceof JournalEntry.WatermarkOnly only) {
             only.highestRecorded()
@@ -142,7 +141,7 @@ record JournalLine(Kind kind, long timeMs, String text) {
     JournalEntry.Deletions deletions() {
         List<String> words = wordsOfKind();
         Map<UUID, SegmentState> states = new LinkedHashMap<>();
-        for (String word : words.subList(3, words.size())) {
+        for (String word : words.subList(2, words.size())) {
             String[] idAndState = word.split(":", -1);
             states.put(TextualId.parse(idAndState[0]), SegmentState.ofCode(Integer.parseInt(idAndState[1])));
         }

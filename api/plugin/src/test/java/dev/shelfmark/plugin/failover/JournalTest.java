@@ -386,36 +386,4 @@ class JournalTest {
 
         assertThat(offsetsAfterStart(4, 49)).isEqualTo(Map.of(4, 49L));
     }
-
-    private void writeFileWithoutHighestRecorded(JournalEntry... entries) throws IOException {
-        List<String> lines = new ArrayList<>(List.of("version 1", "cluster c", "broker 1", "catalogue catalogue-1"));
-        Stream.of(entries)
-                .forEach(entry -> lines.add(JournalLine.of(ORDERS, 0, entry).text()));
-        Files.write(file(), lines);
-    }
-
-    @Test
-    void afterARepairAnOldJournalDecidesAloneOnce() throws IOException {
-        writeFileWithoutHighestRecorded(repair());
-        start();
-
-        assertThat(offsetsAfterStart(4, 99)).isEmpty();
-        assertThat(offsetsAfterStart(4, 99)).isEmpty();
-        assertThat(offsetsAfterStart(4, 109)).isEqualTo(Map.of(4, 109L));
-    }
-
-    @Test
-    void withoutARepairAnOldJournalIsComparedAtOnce() throws IOException {
-        writeFileWithoutHighestRecorded(upload(10));
-
-        assertThat(offsetsAfterStart(4, 29)).isEqualTo(Map.of(4, 29L));
-    }
-
-    @Test
-    void aDamagedJournalNeverDecidesAlone() throws IOException {
-        start().append(ORDERS, repair());
-        Files.writeString(file(), Files.readString(file()).replace("-1:-1", "-1:-7"));
-
-        assertThat(offsetsAfterStart(4, 9)).isEqualTo(Map.of(4, 9L));
-    }
 }

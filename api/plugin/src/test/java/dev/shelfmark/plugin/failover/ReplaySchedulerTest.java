@@ -110,10 +110,9 @@ class ReplaySchedulerTest {
         assertThat(scheduler.isIdle()).isTrue();
     }
 
-    /** Release 0.3.0 acknowledged the end of a marked deletion once its journal had it, and wrote the rows later. */
     @ParameterizedTest(name = "the database has lost the mark: {0}")
     @ValueSource(booleans = {false, true})
-    void deletionsThatAnEarlierReleaseHadDeferredAreReplayed(boolean isMarkLost) {
+    void theLostEndOfAMarkedDeletionIsReplayed(boolean isMarkLost) {
         Map<UUID, SegmentRecord> rows = addSegments();
         PartitionUpdate mark = decide(new MetadataEvent.MarkSegments(List.copyOf(rows.keySet()), 1), rows);
         if (!isMarkLost) {

@@ -33,31 +33,6 @@ public enum CatalogueCondition {
     PREPARING_ROLLBACK;
 
     /**
-     * Infers the condition of a cluster's record that was stored without one. Such records date from schema version 1,
-     * and can still exist because a record is rewritten only when the cluster's state changes.
-     */
-    public static CatalogueCondition infer(ClusterState state, long revision, String note) {
-        for (CatalogueCondition condition : values()) {
-            if (note.startsWith("[" + condition + "] ")) {
-                return condition;
-            }
-        }
-        if (state == ClusterState.READY && revision == 1) {
-            return REGISTERED_AS_NEW;
-        }
-        if (note.equals("'shelfmark repair' has not finished")) {
-            return RECOVERY_UNFINISHED;
-        }
-        if (note.startsWith("reconciled with the remote storage")) {
-            return RECOVERED;
-        }
-        if (note.startsWith("replaced by cluster ")) {
-            return REPLACED;
-        }
-        return state == ClusterState.RECOVERING && revision == 1 ? RESTORE_UNFINISHED : ORDINARY;
-    }
-
-    /**
      * Returns the condition that follows this one when the record is changed by something other than a repair or a
      * restore.
      */

@@ -22,12 +22,6 @@ public record Quarantine(Cause cause, long requiredVersion) {
          */
         LOST_COMMITS,
 
-        /**
-         * A failover may have lost changes. This cause is no longer written, but can survive in the record of a removed
-         * broker.
-         */
-        UNPROVED,
-
         /** {@code shelfmark repair} is changing the partition, or has not finished. */
         UNDER_REPAIR,
 
@@ -60,7 +54,6 @@ public record Quarantine(Cause cause, long requiredVersion) {
     public String describe() {
         return switch (cause) {
             case LOST_COMMITS -> "the catalogue lacks uploads that the partition's leader relies on, and cannot replay";
-            case UNPROVED -> "a database failover may have lost changes that no running broker remembers";
             case UNDER_REPAIR -> "its repair has not finished";
             case DAMAGED -> "its rows are incomplete or cannot be read";
         };

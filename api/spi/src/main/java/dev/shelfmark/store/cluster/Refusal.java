@@ -26,12 +26,6 @@ public record Refusal(Kind kind, String catalogueId, Set<String> seenIds, String
         /** This catalogue is not the one that the broker last used, and does not replace that one. */
         OTHER_CATALOGUE,
 
-        /**
-         * Changes were lost in a failover. This kind is no longer written, but can survive in the record of a removed
-         * broker.
-         */
-        CANNOT_HEAL,
-
         /** Another process is running with this broker's id. */
         DUPLICATE_BROKER,
 
@@ -51,7 +45,7 @@ public record Refusal(Kind kind, String catalogueId, Set<String> seenIds, String
          * Whether this kind means that the catalogue is at fault, provided that the refusal comes from the real broker.
          */
         public boolean blamesCatalogue() {
-            return this == OLDER_CATALOGUE || this == OTHER_CATALOGUE || this == CANNOT_HEAL;
+            return this == OLDER_CATALOGUE || this == OTHER_CATALOGUE;
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.shelfmark.compat.releases;
 
+import org.junit.jupiter.api.Assumptions;
 import dev.shelfmark.compat.broker.Checkout;
 import dev.shelfmark.compat.broker.FileTrees;
 import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
@@ -18,13 +19,23 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 /** The plugin and the command of the previous release. They are built from the repository's history once, and kept in {@code target}. */
 final class PreviousRelease {
 
-    static final String VERSION = "0.6.0";
+    /** Empty, like {@link #COMMIT}, until there is a release from which this build can upgrade. */
+    static final String VERSION = "";
 
-    private static final String COMMIT = "482314bf";
+    private static final String COMMIT = "";
     private static final Path SOURCES = Path.of("target/releases", VERSION).toAbsolutePath();
     private static final Duration BUILD_LIMIT = Duration.ofMinutes(15);
 
     private PreviousRelease() {}
+
+    /** Ends the test as skipped, and says why, if there is no release to upgrade from. */
+    static void abortIfNone() {
+        if (VERSION.isEmpty()) {
+            String reason = "left out: this is the first release, so there is no previous one to run";
+            System.err.println(reason);
+            Assumptions.abort(reason);
+        }
+    }
 
     /** Returns a class loader that has the release's jars for a store, and shares only a broker's classes with the test. */
     static URLClassLoader load(String store) throws IOException {
@@ -58,16 +69,10 @@ final class PreviousRelease {
         build();
         Path config = scratch.resolve("previous.properties");
         FileTrees.writeProperties(config, settings);
-        Path launcher = SOURCES.resolve("migration-tool/target/shelfmark-" + VERSION + "/bin/shelfmark");
+        Path launcher = SOURCES.resolve("cli/target/shelfmark-" + VERSION + "/bin/shelfmark");
         ChildProcess.run(
                 scratch.resolve("previous.out"),
                 List.of(launcher.toString(), "upgrade-schema", "--config", config.toString()));
-    }
-
-    /** Returns the directory of the release's migrations for PostgreSQL. */
-    static Path migrations() throws IOException {
-        build();
-        return SOURCES.resolve("jdbc-store/src/main/resources/dev/shelfmark/jdbc/schema/migration");
     }
 
     /** Creates a plugin that is not configured yet. */
@@ -95,7 +100,7 @@ final class PreviousRelease {
                 archive,
                 COMMIT);
         run("its sources cannot be unpacked", "tar", "-xf", archive);
-        run("Maven has failed", "mvn", "-B", "-pl", "migration-tool", "-am", "-Dmaven.test.skip=true", "package");
+        run("Maven has failed", "mvn", "-B", "-pl", "cli", "-am", "-Dmaven.test.skip=true", "package");
         Files.writeString(built, COMMIT);
     }
 

@@ -28,6 +28,7 @@ final class RollingUpgradeBrokerTest {
 
     @Test
     void noRecordIsLostAndTieringContinuesAfterEachStep(@TempDir Path scratch) throws Exception {
+        PreviousRelease.abortIfNone();
         SkippedBackEnds.abortIfNamed("postgres");
         String clusterId = Uuid.randomUuid().toString();
         try (CatalogueServer catalogue = PreviousRelease.catalogue("jdbc", clusterId, scratch);

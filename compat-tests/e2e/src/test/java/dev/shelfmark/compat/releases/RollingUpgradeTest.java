@@ -1,5 +1,6 @@
 package dev.shelfmark.compat.releases;
 
+import org.junit.jupiter.api.BeforeEach;
 import static org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState.COPY_SEGMENT_FINISHED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -80,6 +81,11 @@ class RollingUpgradeTest {
         this.scratch = scratch;
     }
 
+    @BeforeEach
+    void needsAPreviousRelease() {
+        PreviousRelease.abortIfNone();
+    }
+
     @AfterEach
     void closeAll() throws Exception {
         while (!opened.isEmpty()) {
@@ -158,7 +164,6 @@ class RollingUpgradeTest {
         JdbcCatalogue catalogue = closeLater(JdbcCatalogue.start());
         catalogue.createDatabase("previous");
         PreviousRelease.upgradeSchema(catalogue.ownerSettings("previous"), scratch);
-        catalogue.server().execute("previous", "drop view shelfmark_audit.anomalies");
 
         assertThat(dump(catalogue, JdbcCatalogue.DATABASE, "--schema-only"))
                 .contains("CREATE TABLE shelfmark.segment (", "GRANT SELECT ON TABLE shelfmark.cluster TO broker;")
@@ -181,38 +186,6 @@ class RollingUpgradeTest {
 
         awaitUploads();
         stopLoad();
-    }
-
-    @Test
-    void anOlderSchemaStaysUntouchedUntilThePreviousReleaseHasUpgradedIt() throws Exception {
-        JdbcCatalogue catalogue = closeLater(JdbcCatalogue.start());
-        catalogue.server().execute(JdbcCatalogue.DATABASE, "drop schema shelfmark, shelfmark_audit cascade");
-        Flyway.configure()
-                .dataSource(catalogue.address(), "owner", catalogue.server().password())
-                .locations("filesystem:" + PreviousRelease.migrations())
-                .schemas("shelfmark")
-                .table("schema_history")
-                .target("4")
-                .load()
-                .migrate();
-        catalogue
-                .server()
-                .execute(
-                        JdbcCatalogue.DATABASE,
-                        "grant usage on schema shelfmark to broker; grant select on all tables in schema shelfmark to broker");
-        ShelfmarkCommand unused = ShelfmarkCommand.in(scratch, catalogue.ownerSettings(), "");
-        List<String> before = dump(catalogue, JdbcCatalogue.DATABASE);
-        String advice = "first run 'shelfmark upgrade-schema' with release " + PreviousRelease.VERSION;
-
-        assertThat(shelfmark("upgrade-schema").exits(3).output()).contains(advice);
-        RemoteLogMetadataManager tooEarly = start(THIS_BUILD, catalogue, 1);
-        awaitRefused(tooEarly, orders, advice);
-        assertThat(dump(catalogue, JdbcCatalogue.DATABASE)).containsExactlyElementsOf(before);
-
-        PreviousRelease.upgradeSchema(catalogue.ownerSettings(), scratch);
-        catalogue.register(CLUSTER);
-        UpgradeTest.upload(ready(tooEarly), orders, 0, COPY_SEGMENT_FINISHED);
-        shelfmark("upgrade-schema").exits(0);
     }
 
     private List<String> dump(JdbcCatalogue catalogue, String database, String... options) throws IOException {

@@ -155,20 +155,6 @@ class UpgradeTest {
         }
     }
 
-    @Test
-    void anUpgradeKeepsAUsersViewThatDependsOnAnomalies(@TempDir Path scratch) throws Exception {
-        Path recording = Releases.DIRECTORY.resolve("0.6.0/jdbc");
-        try (JdbcCatalogue catalogue = (JdbcCatalogue) emptyServer(recording, scratch)) {
-            Dumps.load(recording, catalogue);
-            catalogue.server().execute(JdbcCatalogue.DATABASE, "create view mine as table shelfmark_audit.anomalies");
-
-            catalogue.migrate(catalogue.ownerSettings());
-
-            assertThat(catalogue.server().query(JdbcCatalogue.DATABASE, "select count(*) from mine"))
-                    .hasSize(1);
-        }
-    }
-
     private static void assertAnswers(RemoteLogMetadataManager broker) throws Exception {
         assertThat(broker.remoteLogSegmentMetadata(ORDERS, 3, 250)).contains(segment(ORDERS, 2, COPY_SEGMENT_FINISHED));
         assertThat(broker.nextSegmentWithTxnIndex(ORDERS, 3, 250)).contains(segment(ORDERS, 3, COPY_SEGMENT_FINISHED));

@@ -214,7 +214,7 @@ public abstract class ClustersContract extends StoreContract {
         return new BrokerStatus(
                 "first",
                 11,
-                new Refusal(Refusal.Kind.CANNOT_HEAL, "refused", Set.of("a", "b"), "it's \"gone\", {NULL}\n✓"),
+                new Refusal(Refusal.Kind.OLDER_CATALOGUE, "refused", Set.of("a", "b"), "it's \"gone\", {NULL}\n✓"),
                 new QuarantineNotice(quarantined(clusterId), 15, 16));
     }
 

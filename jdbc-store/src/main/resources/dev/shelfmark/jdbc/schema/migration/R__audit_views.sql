@@ -4,8 +4,7 @@
 -- rows.
 --
 -- Flyway runs this file again whenever it changes. The views are replaced rather than dropped, which preserves their
--- grants. However, PostgreSQL then only accepts new columns at the end of a view. A database from 0.6.0 also has the view
--- "anomalies", which we leave alone because the users' own views may depend on it.
+-- grants. However, PostgreSQL then only accepts new columns at the end of a view.
 --
 -- Each function sets its own search_path. Otherwise, an attacker could define a function or an SQL operator in another
 -- schema, and have it run with the caller's privileges.

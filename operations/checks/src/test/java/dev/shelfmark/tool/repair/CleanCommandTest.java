@@ -361,23 +361,6 @@ final class CleanCommandTest extends TieredCluster {
         assertThat(object(local, ofACopy, "log")).exists();
     }
 
-    /** The offsets of such a placeholder are below the log start offset, but they mean nothing. */
-    @Test
-    void aRowWithoutASizeDoesNotProveThatItsObjectsHaveExpired() {
-        SegmentRecord damaged = upload(segment(300, 399));
-        write(object(orders, damaged, "rsm-manifest"), new byte[0], MONTH_AGO);
-        row(SegmentRecord.builder(damaged.segmentId(), 0, 0, LeaderEpochs.of(0, 0))
-                .state(DELETE_SEGMENT_FINISHED)
-                .brokerId(Actor.REPAIR)
-                .eventTimestampMs(MONTH_AGO.toEpochMilli())
-                .sizeInBytes(0)
-                .build());
-
-        planAndApply("");
-
-        assertThat(exists(damaged)).isTrue();
-    }
-
     @Test
     void damagedObjectsAreDeletedOnlyIfNamed() {
         SegmentRecord damaged = upload(segment(300, 399));

@@ -78,7 +78,7 @@ public final class ClusterRules {
         try {
             store.whyNothingIsPurged().ifPresent(why -> found.accept(FindingCause.PURGE_BACKLOG, why));
         } catch (StoreException.AccessDenied | StoreException.SchemaMismatch e) {
-            // An auditor's access policy that was written for an earlier release does not allow this request.
+            // An access policy that is narrower than ours may not allow this request.
             notes.accept("could not find out whether deleted segments are purged: " + e.getMessage());
         }
     }

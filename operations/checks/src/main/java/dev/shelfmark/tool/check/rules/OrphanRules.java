@@ -129,7 +129,7 @@ public final class OrphanRules {
      */
     private Optional<Finding> classifyInExistingTopic(SegmentObjects objects, @Nullable SegmentRecord row) {
         Optional<SegmentRecord> described = objects.row(snapshot.now());
-        Optional<SegmentRecord> segment = described.or(() -> withKnownOffsets(row));
+        Optional<SegmentRecord> segment = described.or(() -> Optional.ofNullable(row));
         boolean isDeleted = !MissingRowRules.isRestorable(row);
 
         Optional<String> outsideLog = described.flatMap(snapshot::whyOutsideLog);
@@ -259,14 +259,6 @@ public final class OrphanRules {
             return Optional.of(finding(FindingCause.UNRECOVERED_SEGMENT, objects, objects.problem()));
         }
         return possibleLastCopy(FindingCause.UNREADABLE_SEGMENT, objects, objects.problem());
-    }
-
-    /**
-     * Returns the row unless its size is 0. A catalogue that was upgraded from an earlier release may contain such rows
-     * as placeholders for unreadable rows, and their offsets are meaningless.
-     */
-    private static Optional<SegmentRecord> withKnownOffsets(@Nullable SegmentRecord row) {
-        return Optional.ofNullable(row).filter(known -> known.sizeInBytes() > 0);
     }
 
     private static boolean looksLikeFailedUpload(SegmentObjects objects, @Nullable SegmentRecord row) {

@@ -36,7 +36,7 @@ record DeletedLog(ListedPartition partition, List<Lineage.Slice> slices, long en
         TopicRows.live(listing, partition).forEach(row -> rows.put(row.segmentId(), row));
         listing.segments(partition.key(), CatalogueListing.Kept.DELETED).forEach(row -> rows.put(row.segmentId(), row));
         List<SegmentRecord> uploaded = rows.values().stream()
-                .filter(row -> row.finishedVersion() != 0 && row.sizeInBytes() > 0)
+                .filter(row -> row.finishedVersion() != 0)
                 .filter(row -> row.finished() || row.eventTimestampMs() >= deletedSince.toEpochMilli())
                 .map(row -> row.toBuilder()
                         .state(SegmentState.COPY_SEGMENT_FINISHED)
