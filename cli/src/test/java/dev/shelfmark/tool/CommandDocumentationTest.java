@@ -199,7 +199,7 @@ class CommandDocumentationTest {
                 : argument.paramLabel();
         String value = argument.arity().max() > 0 ? label : "";
         String meaning = (argument.isOption() && argument.required() ? "Required. " : "")
-                + String.join(" ", argument.description());
+                + String.join(" ", argument.description()).replace('\n', ' ');
         return "| `" + (name + value).strip().replace("|", "\\|") + "` | " + meaning.replaceAll("[|<*]", "\\\\$0")
                 + " |\n";
     }

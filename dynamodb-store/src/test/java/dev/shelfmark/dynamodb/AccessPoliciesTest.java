@@ -54,7 +54,8 @@ final class AccessPoliciesTest {
     @Test
     void onlyTheOwnerWritesTheRepairLock() {
         assertThat(AccessPolicy.BROKER.json(TABLE))
-                .contains("StringNotEquals\": {\"dynamodb:Attributes\": [\"repairLockPartitions\", \"repairLockRevision\"]}");
+                .contains(
+                        "StringNotEquals\": {\"dynamodb:Attributes\": [\"repairLockPartitions\", \"repairLockRevision\"]}");
         assertThat(AccessPolicy.OWNER.json(TABLE)).doesNotContain("repairLock");
     }
 

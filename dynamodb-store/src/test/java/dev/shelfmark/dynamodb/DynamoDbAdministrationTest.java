@@ -6,16 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig;
-import dev.shelfmark.dynamodb.items.Item;
 import dev.shelfmark.dynamodb.schema.TableLayout;
 import dev.shelfmark.dynamodb.schema.TableSchema;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.admin.StoreAdministration;
-import dev.shelfmark.store.cluster.BrokerRecord;
-import dev.shelfmark.store.cluster.BrokerStatus;
-import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import java.io.IOException;
@@ -299,7 +295,7 @@ final class DynamoDbAdministrationTest {
         store.verify();
 
         client.putItem(request ->
-                request.tableName(table).item(new TableSchema(3, 2).toItem().attributes()));
+                request.tableName(table).item(new TableSchema(4, 3).toItem().attributes()));
         store.verify();
         assertThat(administration.schema().current()).isEqualTo(3);
         assertThatThrownBy(administration::migrate)
@@ -307,7 +303,7 @@ final class DynamoDbAdministrationTest {
                 .hasMessageContaining("newer build");
 
         client.putItem(request ->
-                request.tableName(table).item(new TableSchema(3, 3).toItem().attributes()));
+                request.tableName(table).item(new TableSchema(4, 4).toItem().attributes()));
         assertThatThrownBy(store::verify)
                 .isInstanceOf(StoreException.SchemaMismatch.class)
                 .hasMessageContaining("upgrade Shelfmark");
@@ -317,19 +313,19 @@ final class DynamoDbAdministrationTest {
     }
 
     @Test
-    void version1IsRefusedAndNotUpgraded() {
+    void anOlderVersionIsRefusedAndNotUpgraded() {
         String table = newTable();
         StoreAdministration administration = dynamoDb.administration(Map.of(DynamoDbStoreConfig.TABLE, table));
         administration.migrate();
         client.putItem(request ->
-                request.tableName(table).item(new TableSchema(1, 1).toItem().attributes()));
+                request.tableName(table).item(new TableSchema(2, 2).toItem().attributes()));
         CatalogueStore store =
                 dynamoDb.store(dynamoDb.context(StoreListener.NONE, Map.of(DynamoDbStoreConfig.TABLE, table)));
 
         for (Runnable use : List.<Runnable>of(administration::migrate, administration::schema, store::verify)) {
             assertThatThrownBy(use::run)
                     .isInstanceOf(StoreException.SchemaMismatch.class)
-                    .hasMessageContaining("'shelfmark upgrade-schema' with each release up to 0.6.0");
+                    .hasMessageContaining("and then migrate into a new table");
         }
     }
 

@@ -94,8 +94,9 @@ final class DynamoDbCapacityTest {
                         Map.of(4, 149L, 5, 199L),
                         Commits.segment(2, 100, SegmentState.COPY_SEGMENT_FINISHED, 3)));
         assertThat(meter.take())
-                .as("the partition's first upload ends: summary 2, segment 2, highest offsets 2; moved in changes 2, new"
-                        + " in it 1, three more entries 3; history 2")
+                .as(
+                        "the partition's first upload ends: summary 2, segment 2, highest offsets 2; moved in changes 2, new"
+                                + " in it 1, three more entries 3; history 2")
                 .isEqualTo(new Cost(1, 0, 12 + history));
 
         commit(

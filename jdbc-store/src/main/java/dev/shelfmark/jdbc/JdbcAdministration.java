@@ -182,7 +182,11 @@ record JdbcAdministration(
     public boolean replaceCatalogueId(String clusterId, Optional<String> current, String next, Set<String> replaces) {
         ensureSupported();
         return coordinationDao.putId(
-                Request.ownersChange("coordination.accept", clusterId), clusterId, current.orElse(null), next, replaces);
+                Request.ownersChange("coordination.accept", clusterId),
+                clusterId,
+                current.orElse(null),
+                next,
+                replaces);
     }
 
     @Override

@@ -81,8 +81,9 @@ final class SingleJarIT {
 
     static void becomesReadyAndReportsItsVersion(ClassLoader loader, String cluster) throws Exception {
         TestDatabase database = TestServer.shared().database();
-        database.execute("insert into shelfmark.cluster (cluster_id, state, revision, changed_at, changed_by, note)"
-                + " values ('" + cluster + "', 'ready', 1, now(), 'test', 'new')");
+        database.execute(
+                "insert into shelfmark.cluster (cluster_id, state, revision, changed_at, changed_by, note, condition)"
+                        + " values ('" + cluster + "', 'ready', 1, now(), 'test', 'new', 'registered_as_new')");
         Map<String, Object> settings = new HashMap<>(database.settings("broker"));
         settings.putAll(
                 Map.of("store", "jdbc", "cluster.id", cluster, "broker.id", "1", "cluster.state.poll.ms", "200"));
@@ -99,8 +100,8 @@ final class SingleJarIT {
             assertThat(manager.listRemoteLogSegments(partition).hasNext()).isFalse();
             Awaitility.await("a heartbeat that names the version")
                     .atMost(Duration.ofSeconds(60))
-                    .untilAsserted(() -> assertThat(
-                                    database.query("select plugin_version from shelfmark.broker_heartbeat where cluster_id = '"
+                    .untilAsserted(() -> assertThat(database.query(
+                                    "select plugin_version from shelfmark.broker_heartbeat where cluster_id = '"
                                             + cluster + "'"))
                             .isEqualTo(List.of(VERSION)));
         } finally {

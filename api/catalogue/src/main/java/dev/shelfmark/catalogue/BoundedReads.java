@@ -41,13 +41,18 @@ public final class BoundedReads {
      * @param threads runs the reads. With {@code Runnable::run}, callers wait for as long as the store takes
      * @param readPolicy returns how long the calling thread may wait
      */
-    public BoundedReads(CatalogueStore store, CheckedServer checkedServer, Executor threads, Supplier<ReadPolicy> readPolicy) {
+    public BoundedReads(
+            CatalogueStore store, CheckedServer checkedServer, Executor threads, Supplier<ReadPolicy> readPolicy) {
         this(store, checkedServer, threads, readPolicy, Ticker.SYSTEM);
     }
 
     /** Uses the given clock. A catalogue that is built on this instance uses the same clock. */
     public BoundedReads(
-            CatalogueStore store, CheckedServer checkedServer, Executor threads, Supplier<ReadPolicy> readPolicy, Ticker ticker) {
+            CatalogueStore store,
+            CheckedServer checkedServer,
+            Executor threads,
+            Supplier<ReadPolicy> readPolicy,
+            Ticker ticker) {
         this.store = store;
         this.checkedServer = checkedServer;
         this.ticker = ticker;

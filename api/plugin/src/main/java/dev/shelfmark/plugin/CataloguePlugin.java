@@ -1,8 +1,8 @@
 package dev.shelfmark.plugin;
 
 import dev.shelfmark.catalogue.BoundedReads;
-import dev.shelfmark.catalogue.SegmentCatalogue;
 import dev.shelfmark.catalogue.CheckedServer;
+import dev.shelfmark.catalogue.SegmentCatalogue;
 import dev.shelfmark.catalogue.Trail;
 import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.kafka.KafkaMapping;
@@ -117,7 +117,8 @@ public final class CataloguePlugin {
         this.readers = environment.pool(brokerId, "reader", READERS, Integer.MAX_VALUE);
         this.background = environment.scheduler(brokerId, "background");
         CheckedServer checkedServer = new CheckedServer(store::serverChanges);
-        BoundedReads storeReads = new BoundedReads(store, checkedServer, readers, BrokerThread::currentReadPolicy, ticker);
+        BoundedReads storeReads =
+                new BoundedReads(store, checkedServer, readers, BrokerThread::currentReadPolicy, ticker);
 
         // The catalogue, guarded by the journal.
         LocalLogs localLogs = environment.localLogs(logDirectories);

@@ -165,7 +165,7 @@ final class SafeguardsTest extends TieredCluster {
 
     private static Row ofBroker(Safeguard safeguard) {
         FindingCause finding = switch (safeguard) {
-            case JOURNAL, POSITION -> FindingCause.UNPROTECTED_BROKER;
+            case JOURNAL, CHECKPOINT -> FindingCause.UNPROTECTED_BROKER;
             case LOG_COMPARISON, THREAD_NAMES, RETENTION, DURABLE_COMMITS, STATEMENT_TIMEOUT, UNKNOWN ->
                 FindingCause.DEGRADED_BROKER;
             case PERSISTENT_STATE, TESTED_KAFKA, LEAST_PRIVILEGE, RETENTION_PROTECTION -> null;
@@ -398,7 +398,7 @@ final class SafeguardsTest extends TieredCluster {
                         record().state() == ClusterState.BRIDGED
                                 ? BrokerHeartbeat.Mode.BRIDGE
                                 : BrokerHeartbeat.Mode.CATALOGUE,
-                        "0.6.0",
+                        "0.8.0",
                         record().state(),
                         record().revision(),
                         Duration.ofSeconds(30),

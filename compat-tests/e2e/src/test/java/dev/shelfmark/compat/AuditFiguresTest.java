@@ -163,7 +163,8 @@ final class AuditFiguresTest {
         try (StoreAdministration administration = provider.open(owner).administration()) {
             administration.migrate();
         }
-        database.execute("insert into shelfmark.cluster values ('c', 'ready', 1, now(), 'test', '')");
+        database.execute(
+                "insert into shelfmark.cluster values ('c', 'ready', 1, now(), 'test', '', 'registered_as_new')");
         Map<String, Object> settings = new HashMap<>(database.settings(PostgresDatabase.BROKER));
         settings.putAll(
                 Map.of("store", "jdbc", "cluster.id", "c", "broker.id", BROKER, "log.dir", directory.toString()));

@@ -545,7 +545,8 @@ class ScenariosTest {
     }
 
     @Test
-    @DisplayName("Brokers that were down while a deleted topic's summary was removed neither miss it nor write it again")
+    @DisplayName(
+            "Brokers that were down while a deleted topic's summary was removed neither miss it nor write it again")
     void theSummaryOfADeletedTopicIsRemoved() {
         Partition deleted = ledBy(1);
         // The journal of broker 2 keeps the uploads, and that of broker 1 the deletion.

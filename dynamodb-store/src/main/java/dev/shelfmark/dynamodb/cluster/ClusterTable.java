@@ -16,7 +16,6 @@ import dev.shelfmark.store.cluster.TopicManagerStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**

@@ -173,7 +173,8 @@ public final class CoordinationTable {
         Write conditional = next.revision() == 1
                 ? update.onlyIf("attribute_exists(#id) and attribute_not_exists(#repairLockRevision)")
                 : update.onlyIf("#repairLockRevision = ?", next.revision() - 1);
-        ConditionFailedException refusal = table.changing("coordination.repair-lock", "repair lock of cluster " + clusterId)
+        ConditionFailedException refusal = table.changing(
+                        "coordination.repair-lock", "repair lock of cluster " + clusterId)
                 .transaction(conditional)
                 .orElse(null);
         return refusal == null

@@ -88,6 +88,7 @@ public final class ItemKeys {
     public static final String IMPORT_POSITION_PREFIX = "POSITION#";
     /** The {@code #} makes the summary sort before all other items of its partition, so a query reads it first. */
     public static final String SUMMARY = "#SUMMARY";
+
     static final String HIGHEST_PREFIX = "HIGHEST#";
     /** The prefix of the {@linkplain HighestItem extra items} of highest offsets. */
     public static final String HIGHEST_AT_PREFIX = HIGHEST_PREFIX + "at-";

@@ -27,6 +27,9 @@ public record TableSchema(int version, int oldestBuild) {
     /** The layout version of this build. */
     public static final int SUPPORTED = 3;
 
+    /** The oldest layout version that this build can work with. */
+    private static final int OLDEST = 3;
+
     /** The schema item that this build writes. */
     public static final TableSchema CURRENT = new TableSchema(SUPPORTED, 3);
 
@@ -80,20 +83,19 @@ public record TableSchema(int version, int oldestBuild) {
                     + ") cannot work with; upgrade Shelfmark");
         }
         requireUpgradable(found.version, table);
-
         return found;
     }
 
-    /** Throws {@link StoreException.SchemaMismatch} for a layout that only an earlier release can upgrade. */
+    /** Throws {@link StoreException.SchemaMismatch} for a layout that this build can neither use nor upgrade. */
     public static void requireUpgradable(DynamoDbTable table) {
         read(table.reading("schema", "schema version")).ifPresent(found -> requireUpgradable(found.version, table));
     }
 
     static void requireUpgradable(int version, DynamoDbTable table) {
-        if (version == 1) {
-            throw table.mismatch(
-                    "is at schema version 1, which is too old for this release: first upgrade the brokers and run"
-                            + " 'shelfmark upgrade-schema' with each release up to 0.6.0");
+        if (version > 0 && version < OLDEST) {
+            throw table.mismatch("is at schema version " + version + ", which is too old for this release: roll back"
+                    + " with the release that created it, and then migrate into a new table"
+                    + " (docs/reference/versions.md#if-you-have-tried-070)");
         }
     }
 

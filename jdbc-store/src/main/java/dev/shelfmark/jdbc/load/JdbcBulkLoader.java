@@ -172,7 +172,8 @@ public final class JdbcBulkLoader implements BulkLoader {
     }
 
     private static Map.Entry<Integer, ImportPosition> positionBySource(ResultSet row) throws SQLException {
-        return Map.entry(row.getInt("source"), new ImportPosition(row.getString("source_id"), row.getLong("next_offset")));
+        return Map.entry(
+                row.getInt("source"), new ImportPosition(row.getString("source_id"), row.getLong("next_offset")));
     }
 
     @Override

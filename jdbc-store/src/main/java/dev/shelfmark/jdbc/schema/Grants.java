@@ -40,7 +40,11 @@ public final class Grants {
                     privileges("select", SchemaMigrator.HISTORY, "cluster"),
                     privileges("select, insert", "catalogue_id", "topic_partition"),
                     privileges("select, insert", "state_change", "state_change_group"),
-                    privileges("select, insert, update", "epoch_highest_offset", "broker_heartbeat", "broker_coordination"),
+                    privileges(
+                            "select, insert, update",
+                            "epoch_highest_offset",
+                            "broker_heartbeat",
+                            "broker_coordination"),
                     privileges("select, insert, update, delete", "segment"),
                     // Not the partition's key, by which its history is found.
                     Stream.of("version", "stamp", "topic_name", "live_segments", "max_offset_span", "deletion")

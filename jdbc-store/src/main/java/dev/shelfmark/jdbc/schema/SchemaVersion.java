@@ -26,12 +26,13 @@ public record SchemaVersion(int oldest, int supported) {
         }
     }
 
-    /** Throws {@link StoreException.SchemaMismatch} for a schema that only an earlier release can upgrade. */
+    /** Throws {@link StoreException.SchemaMismatch} for a schema that this build can neither use nor upgrade. */
     void requireUpgradable(int found, SchemaName schema) {
         if (found > 0 && found < oldest) {
             throw new StoreException.SchemaMismatch(
                     "the schema " + schema.name() + " is at version " + found + ", which is too old for this release:"
-                            + " first run 'shelfmark upgrade-schema' with release 0.6.0",
+                            + " roll back with the release that created it, and then migrate into a new database ("
+                            + "docs/reference/versions.md#if-you-have-tried-070)",
                     null);
         }
     }

@@ -92,7 +92,7 @@ public final class StartupChecks {
         SchemaVersion.CURRENT.require(database.run(VERIFY, StartupChecks::version), schema);
     }
 
-    /** Throws if only an earlier release can upgrade the schema. */
+    /** Throws if the schema is too old to be upgraded. */
     public void requireUpgradable() {
         SchemaVersion.CURRENT.requireUpgradable(database.run(VERIFY, StartupChecks::version), schema);
     }

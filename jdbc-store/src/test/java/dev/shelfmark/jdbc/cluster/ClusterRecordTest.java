@@ -77,7 +77,8 @@ final class ClusterRecordTest {
 
     @Test
     void anUnknownStateIsCorrupt() {
-        database.execute("insert into shelfmark.cluster values ('newer', 'levitating', 1, now(), 'me', '')");
+        database.execute(
+                "insert into shelfmark.cluster values ('newer', 'levitating', 1, now(), 'me', '', 'registered_as_new')");
         try (CatalogueStore store = database.store()) {
             assertThatThrownBy(() -> store.cluster("newer"))
                     .isInstanceOf(StoreException.Corrupt.class)
@@ -99,7 +100,8 @@ final class ClusterRecordTest {
 
     @Test
     void aReadMeasuresTheClockOffset() {
-        database.execute("insert into shelfmark.cluster values ('c', 'ready', 1, now(), 'me', '')");
+        database.execute(
+                "insert into shelfmark.cluster values ('c', 'ready', 1, now(), 'me', '', 'registered_as_new')");
         StoreContext context =
                 TestDatabase.context(database.settings("broker"), Duration.ofDays(1), StoreListener.NONE);
         try (Database connections = new Database(JdbcStoreConfig.of(context.config()), context)) {

@@ -13,9 +13,6 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.StoreAdministration;
-import dev.shelfmark.store.cluster.BrokerRecord;
-import dev.shelfmark.store.cluster.BrokerStatus;
-import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import java.io.IOException;
@@ -75,16 +72,16 @@ final class MigrationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 4})
+    @ValueSource(ints = {1, 5})
     void anOlderSchemaIsRefusedAndNotUpgraded(int version) {
         TestDatabase database = TestServer.shared().database();
-        database.execute("update shelfmark.schema_history set version = '" + version + "' where version = '5'");
+        database.execute("update shelfmark.schema_history set version = '" + version + "' where version = '6'");
         try (CatalogueStore store = database.store();
                 StoreAdministration administration = database.administration()) {
             for (Runnable use : List.<Runnable>of(administration::migrate, administration::schema, store::verify)) {
                 assertThatThrownBy(use::run)
                         .isInstanceOf(StoreException.SchemaMismatch.class)
-                        .hasMessageContaining("first run 'shelfmark upgrade-schema' with release 0.6.0");
+                        .hasMessageContaining("and then migrate into a new database");
             }
         }
     }

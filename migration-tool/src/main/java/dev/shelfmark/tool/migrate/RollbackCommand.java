@@ -85,8 +85,9 @@ public final class RollbackCommand extends ToolCommand {
      */
     private void metadataTopicPartitionsWith(int expected) {
         if (options.metadataTopicPartitions != null && options.metadataTopicPartitions != expected) {
-            throw CommandException.usage("--metadata-topic-partitions is " + options.metadataTopicPartitions + ", but the brokers expect "
-                    + expected + " (" + MetadataTopic.PARTITIONS_SETTING + "). Give that number instead");
+            throw CommandException.usage(
+                    "--metadata-topic-partitions is " + options.metadataTopicPartitions + ", but the brokers expect "
+                            + expected + " (" + MetadataTopic.PARTITIONS_SETTING + "). Give that number instead");
         }
         options.metadataTopicPartitions = expected;
     }

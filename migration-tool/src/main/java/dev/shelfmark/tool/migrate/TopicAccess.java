@@ -54,7 +54,7 @@ final class TopicAccess {
         if (partitions == null || kafka.hasMetadataTopic()) {
             return;
         }
-        CutoverMarker.metadataTopicPartitions(kafka, partitions, cancellation::check);
+        CutoverMarker.createTopic(kafka, partitions, cancellation::check);
     }
 
     /** Counts the partitions that end with a cutover marker. */

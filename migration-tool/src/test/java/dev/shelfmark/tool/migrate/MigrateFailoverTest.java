@@ -135,8 +135,7 @@ final class MigrateFailoverTest extends MigratingCluster {
                         .administration()
                         .claimLoad(Shell.CLUSTER, DRAINING_TO_READY, "the failover", Duration.ofMinutes(1));
                 try (BulkLoader loader = ((LoadClaim.Granted) claim).loader()) {
-                    imported.forEach(
-                            (source, position) -> TopicImport.require(loader.setPosition(source, position)));
+                    imported.forEach((source, position) -> TopicImport.require(loader.setPosition(source, position)));
                 }
             }
         };

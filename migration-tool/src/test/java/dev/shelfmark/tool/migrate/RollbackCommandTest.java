@@ -336,13 +336,16 @@ class RollbackCommandTest extends MigratingCluster {
 
         assertThat(rollback().exits(1).err()).contains("--metadata-topic-partitions");
         shell.brokers.denied.add(AclOperation.CREATE);
-        assertThat(rollback("--dry-run", "--metadata-topic-partitions", "5").exits(1).terminal())
+        assertThat(rollback("--dry-run", "--metadata-topic-partitions", "5")
+                        .exits(1)
+                        .terminal())
                 .contains("lacks Create");
         assertThat(shell.brokers.hasMetadataTopic()).isFalse();
 
         shell.brokers.denied.clear();
         shell.brokers.denied.add(AclOperation.DELETE);
-        assertThat(rollback("--metadata-topic-partitions", "5").exits(4).err()).contains("lacks Delete", "The topic exists now");
+        assertThat(rollback("--metadata-topic-partitions", "5").exits(4).err())
+                .contains("lacks Delete", "The topic exists now");
         assertThat(fenced()).hasSize(5);
 
         shell.brokers.denied.clear();

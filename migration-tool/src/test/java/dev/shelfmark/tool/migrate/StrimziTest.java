@@ -269,7 +269,8 @@ final class StrimziTest extends MigratingCluster {
         shell.brokers.registered = before.registered;
         kafka.withObject("/spec/kafka/config").put(PARTITIONS, 5);
 
-        assertThat(rollback(strimzi, "--metadata-topic-partitions=50").exits(2).err()).contains("expect 5");
+        assertThat(rollback(strimzi, "--metadata-topic-partitions=50").exits(2).err())
+                .contains("expect 5");
         assertThat(shell.brokers.hasMetadataTopic()).isFalse();
 
         rollback(strimzi).exits(0);

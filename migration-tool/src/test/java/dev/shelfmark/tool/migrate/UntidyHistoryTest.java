@@ -277,7 +277,7 @@ final class UntidyHistoryTest extends TieredCluster {
                         "start",
                         1,
                         BrokerHeartbeat.Mode.CATALOGUE,
-                        "0.5.0",
+                        "0.7.0",
                         null,
                         0,
                         Duration.ZERO,
@@ -285,7 +285,7 @@ final class UntidyHistoryTest extends TieredCluster {
                         ""));
         tier(0, 99);
 
-        assertThat(migrate(" --import-only").exits(1).err()).contains("0.5.0, which runs on broker 2");
+        assertThat(migrate(" --import-only").exits(1).err()).contains("0.7.0, which runs on broker 2");
         assertThat(shell.provider.database.clusters()).hasSize(1);
     }
 

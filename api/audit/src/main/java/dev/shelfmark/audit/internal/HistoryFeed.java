@@ -143,7 +143,7 @@ final class HistoryFeed {
                 .filter(cluster -> switch (cluster.state().sourceOfTruth()) {
                     case CATALOGUE -> true;
                     case TOPIC -> false;
-                    case NOWHERE -> from.clustersInUse().contains(cluster.clusterId());
+                    case NEITHER -> from.clustersInUse().contains(cluster.clusterId());
                 })
                 .map(ClusterRecord::clusterId)
                 .collect(Collectors.toSet());

@@ -152,7 +152,7 @@ public final class BrokerCalls {
             return switch (bridge.sourceToRead()) {
                 case CATALOGUE -> ofCatalogue.get();
                 case TOPIC -> bridge.readTopic(ofTopic);
-                case NOWHERE -> throw reads.reject(read);
+                case NEITHER -> throw reads.reject(read);
             };
         } catch (ReplicaNotAvailableException e) {
             throw BrokerThread.delayed(e);

@@ -133,7 +133,10 @@ public final class ClusterWatch implements AutoCloseable {
     }
 
     private void pollLater() {
-        boolean isCalm = failure == null && snapshot.settled() && !databaseCheck.awaitsExamination() && !databaseCheck.isContested();
+        boolean isCalm = failure == null
+                && snapshot.settled()
+                && !databaseCheck.awaitsExamination()
+                && !databaseCheck.isContested();
         Duration next = isCalm ? poll : fastPoll;
         // Jitter, so that brokers that were started together do not poll together.
         long nanos = (long) (next.toNanos() * ticker.jitter().nextDouble(0.8, 1.0));

@@ -352,7 +352,8 @@ final class Journal {
         List<JournalLine> lines = new ArrayList<>();
         partitions.forEach((key, partition) -> {
             lines.addAll(partition.lines);
-            JournalEntry latest = new JournalEntry.WatermarkOnly(partition.watermark, Optional.of(partition.highestRecorded));
+            JournalEntry latest =
+                    new JournalEntry.WatermarkOnly(partition.watermark, Optional.of(partition.highestRecorded));
             lines.add(JournalLine.of(key, partition.changedAtMs, latest));
             if (partition.isStopped) {
                 lines.add(JournalLine.of(key, partition.changedAtMs, new JournalEntry.Stopped()));

@@ -68,8 +68,7 @@ record JournalLine(Kind kind, long timeMs, String text) {
             words.addAll(List.of(deletions.generation(), deletions.firstOffset()));
             deletions.states().forEach((id, state) -> words.add(TextualId.of(id) + ":" + state.code()));
         } else if (entry instanceof JournalEntry.WatermarkOnly only) {
-            only.highestRecorded()
-                    .ifPresent(highest -> words.add(encode(Map.of(highest.epoch(), highest.offset()))));
+            only.highestRecorded().ifPresent(highest -> words.add(encode(Map.of(highest.epoch(), highest.offset()))));
         }
         Watermark watermark = entry.watermark();
         words.addAll(

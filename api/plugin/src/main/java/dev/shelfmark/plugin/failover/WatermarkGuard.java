@@ -77,7 +77,8 @@ final class WatermarkGuard implements PartitionGuard {
         if (Generations.of(summary.version()) > watermark.generation()) {
             // Record the new generation, so that this broker will notice if the database loses it.
             journal.append(
-                    key, new JournalEntry.WatermarkOnly(Watermark.atVersion(Generations.firstVersionOf(summary.version()))));
+                    key,
+                    new JournalEntry.WatermarkOnly(Watermark.atVersion(Generations.firstVersionOf(summary.version()))));
         }
         if (!watermark.isReachedBy(summary)) {
             journal.onLostCommits(key);

@@ -208,8 +208,7 @@ final class AdmissionRules {
     static boolean hasOlderDisks(int brokerId, CatalogueCheckpoint seen, CoordinationState coordination) {
         BrokerRecord stored = coordination.broker(brokerId);
         String lastDirectory = stored.registration().directoryId();
-        boolean ranFromOtherDirectory =
-                !lastDirectory.isEmpty() && !lastDirectory.equals(seen.directoryId());
+        boolean ranFromOtherDirectory = !lastDirectory.isEmpty() && !lastDirectory.equals(seen.directoryId());
         return seen.isAbout(coordination) && stored.counter() > seen.counter() && !ranFromOtherDirectory;
     }
 

@@ -1,12 +1,12 @@
 package dev.shelfmark.plugin.guard;
 
-import java.util.Locale;
 import dev.shelfmark.store.cluster.ClusterState.SourceOfTruth;
 import dev.shelfmark.store.cluster.CoordinationState;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;

@@ -213,7 +213,8 @@ public final class DatabaseCheck {
         CoordinationState coordination = now.coordination();
         if (duplicates.register(checkpoints.directoryId()).isPresent()) {
             notices.publish(
-                    new Refusal(Refusal.Kind.FOREIGN_PROCESS, coordination.catalogueId(), Set.of(), refusal.reason()), now);
+                    new Refusal(Refusal.Kind.FOREIGN_PROCESS, coordination.catalogueId(), Set.of(), refusal.reason()),
+                    now);
         } else if (duplicates.isRegistered()) {
             writer.writePause(coordination, refusal);
         }

@@ -144,13 +144,21 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
     private LatencyHistogram histogram(String what, Map<String, String> tags) {
         LatencyHistogram times = new LatencyHistogram(ticker);
         publish(what + "s-total", what + "s since the start", tags, times::count);
-        publish(what + "-latency-p50-seconds", "median time over the last few minutes", tags, () -> times.quantileSeconds(0.5));
+        publish(
+                what + "-latency-p50-seconds",
+                "median time over the last few minutes",
+                tags,
+                () -> times.quantileSeconds(0.5));
         publish(
                 what + "-latency-p99-seconds",
                 "99th percentile over the last few minutes",
                 tags,
                 () -> times.quantileSeconds(0.99));
-        publish(what + "-latency-max-seconds", "longest time in the last few minutes", tags, () -> times.quantileSeconds(1.0));
+        publish(
+                what + "-latency-max-seconds",
+                "longest time in the last few minutes",
+                tags,
+                () -> times.quantileSeconds(1.0));
         return times;
     }
 

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.catalogue.BoundedReads;
+import dev.shelfmark.catalogue.CheckedServer;
 import dev.shelfmark.catalogue.PartitionGuard;
 import dev.shelfmark.catalogue.ReadCircuitBreaker.ReadPolicy;
-import dev.shelfmark.catalogue.CheckedServer;
 import dev.shelfmark.plugin.config.PluginEnvironment;
 import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.CatalogueStore;
@@ -132,8 +132,8 @@ class FailoverRulesTest {
     }
 
     private void lockUntil(long version) {
-        locks.adopt(
-                new RepairLock(1, List.of(new QuarantinedPartition(ORDERS, "orders", Quarantine.lostCommits(version)))));
+        locks.adopt(new RepairLock(
+                1, List.of(new QuarantinedPartition(ORDERS, "orders", Quarantine.lostCommits(version)))));
     }
 
     private void examine() {

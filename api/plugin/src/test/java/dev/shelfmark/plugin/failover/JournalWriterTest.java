@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.catalogue.BoundedReads;
+import dev.shelfmark.catalogue.CheckedServer;
 import dev.shelfmark.catalogue.KnownSegments;
 import dev.shelfmark.catalogue.ReadCircuitBreaker.ReadPolicy;
-import dev.shelfmark.catalogue.CheckedServer;
 import dev.shelfmark.catalogue.index.IndexEditor;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.catalogue.rules.PartitionUpdate;
@@ -279,7 +279,8 @@ class JournalWriterTest {
         store.commit(ORDERS, commit);
         journal.append(
                 ORDERS,
-                new JournalEntry.WatermarkOnly(Watermark.atVersion(commit.summary().version())));
+                new JournalEntry.WatermarkOnly(
+                        Watermark.atVersion(commit.summary().version())));
     }
 
     private PartitionCommit newGeneration() {

@@ -3,8 +3,8 @@ package dev.shelfmark.plugin.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.catalogue.BoundedReads;
-import dev.shelfmark.catalogue.ReadCircuitBreaker.ReadPolicy;
 import dev.shelfmark.catalogue.CheckedServer;
+import dev.shelfmark.catalogue.ReadCircuitBreaker.ReadPolicy;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.catalogue.rules.PartitionUpdate;
 import dev.shelfmark.plugin.config.PluginEnvironment;
@@ -61,7 +61,8 @@ class ReplaySchedulerTest {
                 environment.stateDirectory(directory, directory), "c", 1, new ManualThread(), Clock.systemUTC());
         journal.open("catalogue-1");
         ReadPolicy policy = new ReadPolicy(Duration.ofSeconds(5), Duration.ZERO, true);
-        BoundedReads reads = new BoundedReads(brokersStore(), CheckedServer.unconditional(), Runnable::run, () -> policy);
+        BoundedReads reads =
+                new BoundedReads(brokersStore(), CheckedServer.unconditional(), Runnable::run, () -> policy);
         assignments.onLeadershipChanges(Map.of(BEHIND, "orders"), Map.of());
         writer = new JournalWriter(journal, reads, key -> Optional.empty(), Clock.systemUTC());
         scheduler = new ReplayScheduler(

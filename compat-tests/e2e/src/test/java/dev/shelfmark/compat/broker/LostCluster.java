@@ -127,7 +127,8 @@ final class LostCluster {
         backedUp |= step == Step.BACKUP;
         String command = command(step).substring("shelfmark ".length());
         List<String> arguments = new ArrayList<>();
-        for (String word : (backedUp ? command : command.replace("--settings-backup settings.json", "")).split(" +", -1)) {
+        for (String word :
+                (backedUp ? command : command.replace("--settings-backup settings.json", "")).split(" +", -1)) {
             if (word.equals("nodes/*.properties")) {
                 cluster.nodes().forEach(Broker::writeProperties);
                 cluster.nodes()

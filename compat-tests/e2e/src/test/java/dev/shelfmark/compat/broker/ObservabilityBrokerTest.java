@@ -93,6 +93,7 @@ final class ObservabilityBrokerTest {
             breakJournal(single.broker());
             provoke(single, prometheus);
             eventually("every alert", () -> assertThat(prometheus.fired()).containsAll(alerts));
+            prometheus.assertConventionalNames(exporter, directory);
             for (String query : queries(true)) {
                 assertThat(prometheus.query(query.replace("$__rate_interval", "1m")))
                         .as(query)

@@ -140,6 +140,23 @@ final class Prometheus implements AutoCloseable {
                 .toList();
     }
 
+    /** Fails if {@code promtool check metrics} objects to one of Shelfmark's metrics at a local port. */
+    void assertConventionalNames(int port, Path directory) throws IOException, InterruptedException {
+        HttpRequest scrape = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/metrics"))
+                .timeout(LIMIT)
+                .build();
+        List<String> ours = client.send(scrape, HttpResponse.BodyHandlers.ofLines())
+                .body()
+                .filter(line -> line.matches("(# \\w+ )?shelfmark_.*"))
+                .toList();
+        assertThat(ours).isNotEmpty();
+        ProcessBuilder command = new ProcessBuilder("promtool", "check", "metrics")
+                .redirectInput(
+                        Files.write(directory.resolve("metrics.txt"), ours).toFile());
+        ChildProcess promtool = new ChildProcess("promtool", command, directory.resolve("promtool.log"));
+        assertThat(promtool.awaitExit(LIMIT)).as(promtool::output).isZero();
+    }
+
     /** Runs a query and returns one element for each series. */
     JsonNode query(String query) {
         return ask("query?query=", query).path("result");

@@ -134,7 +134,12 @@ final class WithoutDatabaseBrokerTest {
                     .contains("1 x NOT_EXAMINED", unexamined);
             assertThat(ask(cluster, 0, "topics")).contains(" old ");
             assertThat(ask(cluster, 0, "segments")).contains("COPY_SEGMENT_FINISHED");
-            ask(cluster, 0, "backup-settings", "--file", directory.resolve("settings.json").toString());
+            ask(
+                    cluster,
+                    0,
+                    "backup-settings",
+                    "--file",
+                    directory.resolve("settings.json").toString());
 
             Path owner = directory.resolve("owner.properties");
             FileTrees.writeProperties(owner, catalogue.ownerSettings());

@@ -124,8 +124,8 @@ final class LifecycleTest {
     }
 
     private void removeABroker() throws Exception {
-        SOON.until(
-                () -> server.number("kafka", "select counter from shelfmark.broker_coordination where broker_id = 3") > 0);
+        SOON.until(() ->
+                server.number("kafka", "select counter from shelfmark.broker_coordination where broker_id = 3") > 0);
         assertThatThrownBy(() -> run("Remove a broker", 0)).hasMessageContaining("registered with Kafka");
         Objects.requireNonNull(brokers.remove(3)).close();
         // As after a kill. Unless it is forgotten, the move waits for this process.
@@ -144,7 +144,8 @@ final class LifecycleTest {
         assertThatThrownBy(() -> run("Delete a cluster", 0)).hasMessageContaining("may still be running");
         run("Move the catalogue", 0);
         SOON.until(() -> server.number(
-                        "kafka", "select count(*) from shelfmark.broker_heartbeat where acknowledged_state = 'restoring'")
+                        "kafka",
+                        "select count(*) from shelfmark.broker_heartbeat where acknowledged_state = 'restoring'")
                 == 2);
         run("Back up the catalogue", 0);
         run("Load a backup", 0);

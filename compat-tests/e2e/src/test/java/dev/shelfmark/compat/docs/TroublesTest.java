@@ -94,7 +94,7 @@ class TroublesTest {
         quote("Role missing", 3, with("jdbc.user", "shelfmark"), "check");
         quote("Database missing", 3, with("jdbc.url", catalogue.server().url("catalog")), "check");
         quote("Schema missing", 3, with("jdbc.url", catalogue.server().url(EMPTY)), "check");
-        quote("Cluster unknown", 1, owner, "state", "set", "lkc-7", "ready", "--yes", "--note", "reconciled");
+        quote("Cluster unknown", 1, owner, "state", "set", "lkc-7", "ready", "--yes", "--note", "recovered");
         hold();
     }
 

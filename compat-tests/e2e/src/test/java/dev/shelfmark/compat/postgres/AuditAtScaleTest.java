@@ -75,7 +75,7 @@ final class AuditAtScaleTest {
         migrate(database);
         long each = SEGMENTS / PARTITIONS;
         database.execute(String.format(Locale.ROOT, """
-                insert into shelfmark.cluster values ('c', 'ready', 1, now(), 'test', '');
+                insert into shelfmark.cluster values ('c', 'ready', 1, now(), 'test', '', 'registered_as_new');
 
                 insert into shelfmark.topic_partition
                   (cluster_id, topic_id, partition, topic_name, version, live_segments, max_offset_span)
@@ -194,7 +194,8 @@ final class AuditAtScaleTest {
     void aThousandSmallPartitionsCostCheckAndTopicsTwoRequests() {
         try (PostgresDatabase small = new PostgresDatabase(server)) {
             migrate(small);
-            small.execute("insert into shelfmark.cluster values ('c', 'ready', 1, now(), 'test', '')");
+            small.execute(
+                    "insert into shelfmark.cluster values ('c', 'ready', 1, now(), 'test', '', 'registered_as_new')");
 
             addPartitionsOfOneSegment(small, 1_000);
             long ofOneThousand = requestsOfCheck(small, 1_000);

@@ -15,8 +15,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
 
 /** Saves and loads a whole catalogue in the database's own form, without any code of the stores. */
 final class Dumps {
@@ -62,17 +65,22 @@ final class Dumps {
         }
     }
 
-    /** Makes a catalogue say that its schema has the last version that this build rejects. */
-    static void claimOldVersion(CatalogueServer catalogue) throws Exception {
+    /** Returns everything that a catalogue stores, in a form that can be compared. */
+    static Set<Object> contents(CatalogueServer catalogue) throws Exception {
+        Set<Object> contents = new HashSet<>();
         if (catalogue instanceof JdbcCatalogue postgres) {
-            postgres.server()
-                    .execute(
-                            JdbcCatalogue.DATABASE,
-                            "update shelfmark.schema_history set version = '4' where version::int > 4");
-            return;
+            Function<String, List<String>> query = sql -> postgres.server().query(JdbcCatalogue.DATABASE, sql);
+            contents.addAll(query.apply("select (oid::regclass, relowner, relacl, relnatts)::text from pg_class"
+                    + " where relnamespace::regnamespace::text like 'shelfmark%'"));
+            for (String table : query.apply("select tablename from pg_tables where schemaname = 'shelfmark'")) {
+                contents.addAll(query.apply("select t::text from shelfmark." + table + " t"));
+            }
+        } else {
+            call(catalogue.ownerSettings(), "Scan", "{\"ConsistentRead\":true}")
+                    .get("Items")
+                    .forEach(contents::add);
         }
-        call(catalogue.ownerSettings(), "PutItem", """
-                {"Item": {"pk": {"S": "shelfmark"}, "sk": {"S": "schema"}, "schemaVersion": {"N": "1"}, "oldestBuild": {"N": "1"}}}""");
+        return contents;
     }
 
     /** Returns what {@code pg_dump} prints, for which it uses the file. */

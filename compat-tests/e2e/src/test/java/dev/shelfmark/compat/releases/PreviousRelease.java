@@ -1,9 +1,9 @@
 package dev.shelfmark.compat.releases;
 
-import org.junit.jupiter.api.Assumptions;
 import dev.shelfmark.compat.broker.Checkout;
 import dev.shelfmark.compat.broker.FileTrees;
 import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
+import dev.shelfmark.servers.BuildConsole;
 import dev.shelfmark.servers.ChildProcess;
 import java.io.IOException;
 import java.net.URL;
@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
+import org.junit.jupiter.api.Assumptions;
 
 /** The plugin and the command of the previous release. They are built from the repository's history once, and kept in {@code target}. */
 final class PreviousRelease {
@@ -31,8 +32,8 @@ final class PreviousRelease {
     /** Ends the test as skipped, and says why, if there is no release to upgrade from. */
     static void abortIfNone() {
         if (VERSION.isEmpty()) {
-            String reason = "left out: this is the first release, so there is no previous one to run";
-            System.err.println(reason);
+            String reason = "NOT TESTED: the rolling upgrade, because there is no previous release to upgrade from";
+            BuildConsole.warn(reason);
             Assumptions.abort(reason);
         }
     }

@@ -10,7 +10,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.shelfmark.CatalogueRemoteLogMetadataManager;
 import dev.shelfmark.compat.broker.FileTrees;
-import dev.shelfmark.compat.broker.ShelfmarkCommand;
 import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
 import dev.shelfmark.compat.broker.catalogue.DynamoDbCatalogue;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
@@ -20,7 +19,6 @@ import dev.shelfmark.store.admin.StoreAdministration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -42,7 +40,6 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -55,9 +52,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class UpgradeTest {
 
     private static final List<String> STORES = List.of("jdbc", "dynamodb");
-    private static final String CLUSTER = "released";
+    static final String CLUSTER = "released";
     private static final Duration LIMIT = Duration.ofMinutes(1);
-    private static final TopicIdPartition ORDERS = new TopicIdPartition(new Uuid(-7, 7), 3, "orders");
+    static final TopicIdPartition ORDERS = new TopicIdPartition(new Uuid(-7, 7), 3, "orders");
     private static final TopicIdPartition LOST = new TopicIdPartition(new Uuid(8, -8), 0, "lost");
 
     @BeforeAll
@@ -119,42 +116,6 @@ class UpgradeTest {
         }
     }
 
-    @ParameterizedTest
-    @MethodSource("recordings")
-    void anOlderSchemaIsRefusedInOneLine(Path recording, @TempDir Path scratch) throws Exception {
-        try (CatalogueServer catalogue = emptyServer(recording, scratch)) {
-            Dumps.load(recording, catalogue);
-            catalogue.migrate(catalogue.ownerSettings());
-            Dumps.claimOldVersion(catalogue);
-            ShelfmarkCommand unused = ShelfmarkCommand.in(scratch, catalogue.ownerSettings(), "");
-            String advice = "run 'shelfmark upgrade-schema' with .*0[.]6[.]0";
-
-            for (String command : List.of(
-                    "upgrade-schema",
-                    "upgrade-schema --dry-run",
-                    "init --cluster new --no-broker-check",
-                    "state",
-                    "state set released recovering --yes --note x",
-                    "topics",
-                    "check",
-                    "repair --yes")) {
-                String line = command + " --config " + scratch.resolve(ShelfmarkCommand.CONFIG);
-                assertThat(ShelfmarkCommand.inProcess(Clock.systemUTC(), line.split(" "))
-                                .exits(3)
-                                .output())
-                        .as(command)
-                        .hasLineCount(1)
-                        .containsPattern(advice);
-            }
-            try (RemoteLogMetadataManager broker = start(catalogue, scratch)) {
-                await().atMost(LIMIT)
-                        .untilAsserted(() -> assertThatThrownBy(() -> broker.highestOffsetForEpoch(ORDERS, 0))
-                                .isInstanceOf(RetriableException.class)
-                                .hasMessageFindingMatch(advice));
-            }
-        }
-    }
-
     private static void assertAnswers(RemoteLogMetadataManager broker) throws Exception {
         assertThat(broker.remoteLogSegmentMetadata(ORDERS, 3, 250)).contains(segment(ORDERS, 2, COPY_SEGMENT_FINISHED));
         assertThat(broker.nextSegmentWithTxnIndex(ORDERS, 3, 250)).contains(segment(ORDERS, 3, COPY_SEGMENT_FINISHED));
@@ -194,13 +155,13 @@ class UpgradeTest {
 
     /** Starts the plugin as a follower, so that the store answers each read. */
     private static RemoteLogMetadataManager broker(CatalogueServer catalogue, Path logDirectory) {
-        RemoteLogMetadataManager broker = start(catalogue, logDirectory);
+        RemoteLogMetadataManager broker = start(catalogue.brokerSettings(), logDirectory);
         await().atMost(LIMIT).until(() -> broker.isReady(ORDERS));
         return broker;
     }
 
-    private static RemoteLogMetadataManager start(CatalogueServer catalogue, Path logDirectory) {
-        Map<String, Object> settings = new HashMap<>(catalogue.brokerSettings());
+    static RemoteLogMetadataManager start(Map<String, String> store, Path logDirectory) {
+        Map<String, Object> settings = new HashMap<>(store);
         settings.putAll(Map.of("cluster.id", CLUSTER, "broker.id", 1, "log.dir", logDirectory.toString()));
         RemoteLogMetadataManager broker = new CatalogueRemoteLogMetadataManager();
         broker.configure(settings);

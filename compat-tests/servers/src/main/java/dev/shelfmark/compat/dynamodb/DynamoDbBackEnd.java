@@ -167,7 +167,8 @@ public final class DynamoDbBackEnd implements StoreBackEnd {
 
         @Override
         public void corruptRegistration(String clusterId, int brokerId) {
-            server.corruptState(table, "coordination#" + clusterId, "REGISTRATION#" + ZeroPadded.of(brokerId, 10), "state");
+            server.corruptState(
+                    table, "coordination#" + clusterId, "REGISTRATION#" + ZeroPadded.of(brokerId, 10), "state");
         }
 
         @Override

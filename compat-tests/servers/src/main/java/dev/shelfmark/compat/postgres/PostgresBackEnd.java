@@ -172,8 +172,8 @@ public final class PostgresBackEnd implements StoreBackEnd {
         }
 
         private void changeRecord(String clusterId, int brokerId, String assignment) {
-            database.execute("update shelfmark.broker_coordination set " + assignment + " where cluster_id = '" + clusterId
-                    + "' and broker_id = " + brokerId);
+            database.execute("update shelfmark.broker_coordination set " + assignment + " where cluster_id = '"
+                    + clusterId + "' and broker_id = " + brokerId);
         }
 
         @Override

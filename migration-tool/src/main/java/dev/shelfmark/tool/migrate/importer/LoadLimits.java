@@ -98,9 +98,7 @@ record LoadLimits(int rows, long bytes) {
             int size = added.size() + replaced.size() + removed.size() + offsets.size();
             if (size > 0 && !allow(size + 1, bytesOfPart + bytesOfRow)) {
                 String topic = whole.summary().topicName();
-                endPart(
-                        new PartitionSummary(newestRowVersion, topic, 0, 0, PartitionDeletion.NONE, offsets),
-                        position);
+                endPart(new PartitionSummary(newestRowVersion, topic, 0, 0, PartitionDeletion.NONE, offsets), position);
             }
             bytesOfPart += bytesOfRow;
         }

@@ -263,8 +263,7 @@ class InitCommandTest {
 
         Result refused = shell.runConfigured(unconfirmed);
         assertThat(refused.exit()).isNotZero();
-        assertThat(refused.err())
-                .contains("holds 1 record in", "permanently", "--accept-data-loss " + Shell.CLUSTER);
+        assertThat(refused.err()).contains("holds 1 record in", "permanently", "--accept-data-loss " + Shell.CLUSTER);
         assertThat(shell.provider.schemaVersion).isZero();
 
         String[] confirmed = Arrays.copyOf(unconfirmed, unconfirmed.length + 2);

@@ -63,7 +63,13 @@ class StateCommandTest {
     @Test
     void noChangeOfTheStateEndsAnUnfinishedRepair() {
         shell.cluster(new ClusterRecord(
-                Shell.CLUSTER, ClusterState.RECOVERING, 1, Shell.NOW, "bob", "", CatalogueCondition.RECOVERY_UNFINISHED));
+                Shell.CLUSTER,
+                ClusterState.RECOVERING,
+                1,
+                Shell.NOW,
+                "bob",
+                "",
+                CatalogueCondition.RECOVERY_UNFINISHED));
         for (String state : new String[] {"importing", "recovering"}) {
             shell.runConfigured(
                             "state",

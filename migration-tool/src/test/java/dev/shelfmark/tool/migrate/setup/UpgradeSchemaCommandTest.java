@@ -46,18 +46,18 @@ class UpgradeSchemaCommandTest {
     @Test
     void commandsRefuseWhileABrokerOfAnOlderReleaseRuns() {
         shell.registered();
-        heartbeat(1, "0.5.0", Duration.ofMinutes(1));
+        heartbeat(1, "0.7.0", Duration.ofMinutes(1));
 
         for (String command : List.of("upgrade-schema", "state", "check", "repair --yes")) {
             assertThat(shell.runConfigured(command).exits(1).err())
                     .as(command)
                     .hasLineCount(1)
-                    .contains("0.5.0, which runs on broker 1", "first upgrade the brokers to Shelfmark 0.6.0");
+                    .contains("0.7.0, which runs on broker 1", "first upgrade the brokers to Shelfmark 0.8.0");
         }
 
-        heartbeat(1, "0.5.0", Duration.ofMinutes(6));
-        heartbeat(2, "0.6.0", Duration.ZERO);
-        heartbeat(3, "0.50.0", Duration.ZERO);
+        heartbeat(1, "0.7.0", Duration.ofMinutes(6));
+        heartbeat(2, "0.8.0", Duration.ZERO);
+        heartbeat(3, "0.70.0", Duration.ZERO);
         shell.runConfigured("state").exits(0);
     }
 

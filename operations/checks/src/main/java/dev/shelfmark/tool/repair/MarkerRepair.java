@@ -170,10 +170,11 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
                 .max(Integer::compare)
                 .map(last -> last + 1)
                 .or(() -> ExpectedPartitions.of(brokers))
-                .orElseThrow(() -> CommandException.refused(
-                        "the cutover marker is still missing, because the brokers do not reveal their "
-                                + MetadataTopic.PARTITIONS_SETTING
-                                + " (50 by default). Run 'shelfmark init --metadata-topic-partitions N' with that value"));
+                .orElseThrow(
+                        () -> CommandException.refused(
+                                "the cutover marker is still missing, because the brokers do not reveal their "
+                                        + MetadataTopic.PARTITIONS_SETTING
+                                        + " (50 by default). Run 'shelfmark init --metadata-topic-partitions N' with that value"));
     }
 
     private Optional<ClusterRecord> readCluster() {

@@ -170,7 +170,10 @@ record OfflineRepair(
                 clusters,
                 checker.clusterId(),
                 () -> clusters.claim(
-                        checker.clusterId(), ClusterState.RECOVERING, session::print, session.context()::requireRunning),
+                        checker.clusterId(),
+                        ClusterState.RECOVERING,
+                        session::print,
+                        session.context()::requireRunning),
                 RenewedClaim.RENEWAL);
         session.print("tiered storage is paused in cluster " + checker.clusterId());
         return recovery;

@@ -69,7 +69,8 @@ final class Recovery implements AutoCloseable {
      * failover loses any earlier write, it also loses this revision, so our next change of the record will fail.
      */
     void writeBarrier() {
-        cluster = records.move(cluster, ClusterState.RECOVERING, CatalogueCondition.RECOVERY_UNFINISHED, UNFINISHED_NOTE);
+        cluster =
+                records.move(cluster, ClusterState.RECOVERING, CatalogueCondition.RECOVERY_UNFINISHED, UNFINISHED_NOTE);
         identity.requireSameServer();
     }
 

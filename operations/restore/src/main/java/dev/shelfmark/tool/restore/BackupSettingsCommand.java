@@ -180,7 +180,8 @@ public final class BackupSettingsCommand implements Runnable {
             List<SettingsBackup.SavedRecord> records) {
         List<SettingsBackup.Log> logs = KafkaClients.partitions(topic).stream()
                 .map(ranges::get)
-                .map(range -> range == null ? SettingsBackup.Log.UNKNOWN : new SettingsBackup.Log(range.start(), range.end()))
+                .map(range ->
+                        range == null ? SettingsBackup.Log.UNKNOWN : new SettingsBackup.Log(range.start(), range.end()))
                 .toList();
         // Take the minimum, because a partition has extra replicas while it is being reassigned.
         int replicas = topic.partitions().stream()

@@ -177,7 +177,8 @@ final class CompactedRecords {
     private static SettingsBackup.SavedRecord toSavedRecord(ConsumerRecord<byte[], byte[]> record) {
         List<Map<String, byte @Nullable []>> headers = new ArrayList<>();
         record.headers().forEach(header -> headers.add(Collections.singletonMap(header.key(), header.value())));
-        return new SettingsBackup.SavedRecord(record.partition(), record.timestamp(), record.key(), record.value(), headers);
+        return new SettingsBackup.SavedRecord(
+                record.partition(), record.timestamp(), record.key(), record.value(), headers);
     }
 
     private static ProducerRecord<byte[], byte[]> toProducerRecord(String topic, SettingsBackup.SavedRecord saved) {

@@ -78,7 +78,8 @@ final class Planner {
 
         PartitionLoss lossOf(Plan.Partition partition) {
             // Saved records are restored with new offsets, so comparing offsets would not show what is lost.
-            SettingsBackup.Log before = savedRecords().isEmpty() ? savedLog(partition.number()) : SettingsBackup.Log.UNKNOWN;
+            SettingsBackup.Log before =
+                    savedRecords().isEmpty() ? savedLog(partition.number()) : SettingsBackup.Log.UNKNOWN;
             if (expired.contains(partition.number())) {
                 before = new SettingsBackup.Log(partition.log().start(), before.end());
             }
@@ -376,7 +377,8 @@ final class Planner {
      * would otherwise skip new records.
      */
     private Map<String, List<SettingsBackup.Position>> groups(List<Plan.Topic> topics) {
-        Set<String> savedIds = backup.topics().stream().map(SettingsBackup.Topic::id).collect(Collectors.toSet());
+        Set<String> savedIds =
+                backup.topics().stream().map(SettingsBackup.Topic::id).collect(Collectors.toSet());
         Map<TopicPartition, Plan.Log> logs = topics.stream()
                 .filter(topic -> savedIds.contains(topic.id()))
                 .flatMap(topic -> topic.partitions().stream())
@@ -402,7 +404,8 @@ final class Planner {
                         ? saved.leaderEpoch()
                         : -1;
                 groups.computeIfAbsent(group, id -> new ArrayList<>())
-                        .add(new SettingsBackup.Position(saved.topic(), saved.partition(), offset, epoch, saved.metadata()));
+                        .add(new SettingsBackup.Position(
+                                saved.topic(), saved.partition(), offset, epoch, saved.metadata()));
             }
         });
         return groups;

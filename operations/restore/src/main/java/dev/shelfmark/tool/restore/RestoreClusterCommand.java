@@ -69,7 +69,8 @@ public final class RestoreClusterCommand extends ToolCommand {
     @Option(
             names = "--settings-backup",
             paramLabel = "FILE",
-            description = "The latest file from 'shelfmark backup-settings'. Without a backup, the plan lists its assumptions.")
+            description =
+                    "The latest file from 'shelfmark backup-settings'. Without a backup, the plan lists its assumptions.")
     private @Nullable Path backupFile;
 
     @Option(

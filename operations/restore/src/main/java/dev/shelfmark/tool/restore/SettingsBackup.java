@@ -29,7 +29,8 @@ record SettingsBackup(
         Map<String, List<Position>> groups) {
 
     /** An empty backup, which is used when the operator has none. */
-    static final SettingsBackup NONE = new SettingsBackup(JsonFile.VERSION, "", "", 0, List.of(), List.of(), List.of(), Map.of());
+    static final SettingsBackup NONE =
+            new SettingsBackup(JsonFile.VERSION, "", "", 0, List.of(), List.of(), List.of(), Map.of());
 
     String counts() {
         return " (topics: " + topics.size() + ", groups: " + groups.size() + ", ACLs: " + acls.size() + ", quotas: "

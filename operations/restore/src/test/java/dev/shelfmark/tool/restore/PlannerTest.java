@@ -125,7 +125,8 @@ class PlannerTest {
                 .mapToObj(id -> new Node(
                         "", Map.of("node.id", "" + id, "process.roles", "broker", "broker.rack", "rack-" + id / 2)))
                 .toList();
-        return new Planner(new SettingsBackup(1, "lost", "", BACKUP_MS, List.of(topic), List.of(), List.of(), groups), brokers);
+        return new Planner(
+                new SettingsBackup(1, "lost", "", BACKUP_MS, List.of(topic), List.of(), List.of(), groups), brokers);
     }
 
     private static Plan plan(Planner planner, UUID topicId, long uploadedMs) {

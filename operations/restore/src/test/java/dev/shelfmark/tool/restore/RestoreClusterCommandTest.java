@@ -244,7 +244,8 @@ class RestoreClusterCommandTest {
         Path file = directory.resolve("settings.json");
         JsonFile.write(
                 new ResultFile("--file", file),
-                new SettingsBackup(JsonFile.VERSION, cluster, "old:9092", 0, List.of(), List.of(), List.of(), Map.of()));
+                new SettingsBackup(
+                        JsonFile.VERSION, cluster, "old:9092", 0, List.of(), List.of(), List.of(), Map.of()));
         return "--settings-backup=" + file;
     }
 
@@ -325,8 +326,8 @@ class RestoreClusterCommandTest {
                 Stream.of(states.split(" ")).map(SegmentState::valueOf).toArray(SegmentState[]::new));
         tier(Shell.CLUSTER, "payments", 500);
 
-        Shell.Result result =
-                run(backupOfPayments(new SettingsBackup.Log(0, 600)), "--output=json").exits(exit);
+        Shell.Result result = run(backupOfPayments(new SettingsBackup.Log(0, 600)), "--output=json")
+                .exits(exit);
 
         assertThat(result.out()).containsIgnoringWhitespaces("\"lostAtLeast\": " + exit * 500);
     }
@@ -387,7 +388,8 @@ class RestoreClusterCommandTest {
         Path file = directory.resolve("settings.json");
         JsonFile.write(
                 new ResultFile("--file", file),
-                new SettingsBackup(JsonFile.VERSION, Shell.CLUSTER, "", 0, List.of(topic), List.of(), List.of(), Map.of()));
+                new SettingsBackup(
+                        JsonFile.VERSION, Shell.CLUSTER, "", 0, List.of(topic), List.of(), List.of(), Map.of()));
         return "--settings-backup=" + file;
     }
 

@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
  */
 public final class OldBrokers {
 
-    private static final String PREVIOUS_RELEASE = "0.6.0";
-    private static final Pattern UNSUPPORTED_RELEASES = Pattern.compile("0\\.[1-5]\\..*");
+    private static final String OLDEST_SUPPORTED = "0.8.0";
+    private static final Pattern UNSUPPORTED_RELEASES = Pattern.compile("0\\.[1-7]\\..*");
 
     private OldBrokers() {}
 
@@ -30,7 +30,7 @@ public final class OldBrokers {
             throw CommandException.refused(
                     "this release cannot work with Shelfmark " + older.get(0).version()
                             + ", which runs on " + describe(older) + ": first upgrade the brokers to Shelfmark "
-                            + PREVIOUS_RELEASE + " (docs/guides/lifecycle.md#upgrade-the-plugin)");
+                            + OLDEST_SUPPORTED + " (docs/guides/lifecycle.md#upgrade-the-plugin)");
         }
     }
 
