@@ -25,34 +25,34 @@ final class HelpLayout {
     private static final String OVERVIEW = """
 
             Start here (these only read, and need no database):
-              assess          Show what is wrong, and whether migrating would help.
-              explain         Show why a topic is not tiered, and what retention deletes.
-              check           Find problems and suggest fixes.
-              monitor         Keep checking, and serve the results to Prometheus.
+              assess           Show what is wrong, and whether migrating would help.
+              explain          Show why a topic is not tiered, and what retention deletes.
+              check            Find problems and suggest fixes.
+              monitor          Keep checking, and serve the results to Prometheus.
             Set up:
-              init            Prepare the store and register a new cluster.
-              upgrade-schema  Upgrade the database schema to this release.
-              state           Show clusters and brokers, or change a cluster's state.
-              completion      Print the script for tab completion in Bash.
+              init             Prepare the store and register a new cluster.
+              upgrade-schema   Upgrade the database schema to this release.
+              state            Show clusters and brokers, or change a cluster's state.
+              completion       Print the script for tab completion in Bash.
 
             Migrate:
-              migrate         Move a cluster from Kafka's metadata topic to the catalogue.
-              rollback        Move a cluster back to Kafka's metadata topic.
+              migrate          Move a cluster from Kafka's metadata topic to the catalogue.
+              rollback         Move a cluster back to Kafka's metadata topic.
 
             Audit:
-              topics          List topics or partitions with their sizes and costs.
-              segments        List segments and their objects, or look up an offset.
-              history         Show who changed which segment, when, and why.
-              dump            Print tiered records as JSON lines, without a broker.
-              report          Write an HTML report of the catalogue.
+              topics           List topics or partitions with their sizes and costs.
+              segments         List segments and their objects, or look up an offset.
+              history          Show who changed which segment, when, and why.
+              dump             Print tiered records as JSON lines, without a broker.
+              report           Write an HTML report of the catalogue.
 
             Repair:
-              repair          Repair rows, end a quarantine, or recover a lost catalogue.
-              clean           Delete orphaned objects from the bucket.
+              repair           Repair rows, end a quarantine, or recover a lost catalogue.
+              clean            Delete orphaned objects from the bucket.
 
             Recover a lost cluster or topic:
-              backup-settings Save topic settings, ACLs, quotas and group offsets.
-              restore         Restore a cluster or a deleted topic from the bucket.
+              backup-settings  Save topic settings, ACLs, quotas and group offsets.
+              restore          Restore a cluster or a deleted topic from the bucket.
             """;
 
     /** Options that many commands share, or that few runs need, under their heading. */

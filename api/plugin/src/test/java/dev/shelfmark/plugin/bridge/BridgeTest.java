@@ -762,7 +762,7 @@ final class BridgeTest {
         assertThat(broker.isReady(partition)).isFalse();
         assertThatThrownBy(this::listed)
                 .isInstanceOf(ReplicaNotAvailableException.class)
-                .hasMessageContaining("restored");
+                .hasMessageContaining("recovered");
     }
 
     @ParameterizedTest
