@@ -72,7 +72,7 @@ class FailuresTest {
         assertOneLine(result, 3, "'shelfmark migrate'");
         assertThat(result.err())
                 .matches(
-                        "shelfmark: error: found no catalogue in \\S+ If 'shelfmark migrate' or 'shelfmark init' has not completed yet, run it. Otherwise, check the store's settings. If the catalogue has been lost, see docs/guides/restore.md\n");
+                        "shelfmark: error: found no catalogue in \\S+ If 'shelfmark migrate' or 'shelfmark init' has not completed yet, run it. Otherwise, check the store's settings. If the catalogue has been lost, see docs/guides/recovery.md\n");
     }
 
     @Test

@@ -81,7 +81,7 @@ final class RefusedCatalogueTest {
         assertThat(shell.runConfigured(command.replace("DIRECTORY", directory.toString()))
                         .err())
                 .containsOnlyOnce(WARNING)
-                .contains("the database has gone back to an earlier state", "docs/guides/restore.md");
+                .contains("the database has gone back to an earlier state", "docs/guides/recovery.md");
     }
 
     @Test

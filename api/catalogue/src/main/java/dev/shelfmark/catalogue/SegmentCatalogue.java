@@ -271,7 +271,7 @@ public final class SegmentCatalogue {
         return fullIndex(key).list(epoch, mapper);
     }
 
-    /** Returns the total size of an epoch's live segments. As in Kafka's manager, each segment counts in full. */
+    /** Returns the total size of an epoch's live segments. As in Kafka's own manager, each segment counts in full. */
     public long sizeInBytes(PartitionKey key, int epoch) {
         return fullIndex(key).sizeInBytes(epoch);
     }

@@ -140,7 +140,7 @@ public final class RlmmConfig {
                         1_000_000L,
                         atLeast(1_000),
                         HIGH,
-                        "The maximum number of segments held in memory, at about 80 bytes each plus custom metadata. It should cover all partitions that this broker leads, because Kafka lists their segments every 30 seconds, and a partition that does not fit is read from the store each time.")
+                        "The maximum number of segments held in memory, at about 88 bytes each plus custom metadata. It should cover all partitions that this broker leads, because Kafka lists their segments every 30 seconds, and a partition that does not fit is read from the store each time.")
                 .define(
                         CACHE_LEADER_MAX_STALENESS_MS,
                         LONG,
@@ -176,7 +176,7 @@ public final class RlmmConfig {
                         BOOLEAN,
                         true,
                         LOW,
-                        "Whether the plugin leaves segments out of the lists that Kafka's retention gets, so that `retention.bytes` deletes no more than it should, for example while deletions fail. If this is false, retention gets its lists unchanged, as with Kafka's default manager, and `shelfmark check` prints a note.")
+                        "Whether the plugin leaves segments out of the lists that Kafka's retention gets, so that `retention.bytes` deletes no more than it should, for example while deletions fail. If this is false, retention gets its lists unchanged, as with Kafka's own manager, and `shelfmark check` prints a note.")
                 .define(
                         MIGRATION_LEASE_MS,
                         LONG,

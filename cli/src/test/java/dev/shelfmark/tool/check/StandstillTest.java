@@ -342,7 +342,7 @@ final class StandstillTest extends TieredCluster {
         report(1, BrokerStatus.of(ID).withQuarantine(new QuarantineNotice(List.of(behind), 0, 0)));
         String step = "shelfmark state set CLUSTER recovering --yes --note recovery";
 
-        assertThat(Path.of("../docs/guides/restore.md")).content().contains(step);
+        assertThat(Path.of("../docs/guides/recovery.md")).content().contains(step);
         assertThat(shell.runConfigured("state").err()).contains(step.replace("CLUSTER", Shell.CLUSTER));
     }
 

@@ -50,9 +50,10 @@ final class RecoveryTest extends TieredCluster {
         super(directory);
     }
 
-    /** Runs the commands below a heading of docs/guides/restore.md, with this test's names for its examples. */
+    /** Runs the commands below a heading of recovery.md or restore.md, with this test's names for its examples. */
     private void follow(String heading) throws IOException {
-        String page = Files.readString(Path.of("..", "docs", "guides", "restore.md"));
+        String page = Files.readString(Path.of("../docs/guides/recovery.md"))
+                + Files.readString(Path.of("../docs/guides/restore.md"));
         int start = page.indexOf(heading + "\n");
         List<String> commands = page.substring(start)
                 .split("\n## ", -1)[0]
@@ -97,7 +98,7 @@ final class RecoveryTest extends TieredCluster {
         brokerRefuses();
         for (String command : List.of("state", "state --brokers", "topics", "explain orders", "check")) {
             assertThat(shell.runConfigured(command).terminal())
-                    .contains("tiered storage is paused on all brokers", "docs/guides/restore.md");
+                    .contains("tiered storage is paused on all brokers", "docs/guides/recovery.md");
         }
         assertThat(kinds()).containsExactly("CLUSTER_PAUSED", "OUTDATED_ROWS", "OUTDATED_ROWS");
 

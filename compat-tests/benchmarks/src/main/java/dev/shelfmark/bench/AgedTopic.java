@@ -33,7 +33,7 @@ record AgedTopic(TieredTopic topic, List<TopicPartition> partitions, int deleted
     private static final Map<String, String> CONFIG = Map.of(
             "retention.ms", "-1", "local.retention.bytes", "1", "segment.ms", "3600000", "file.delete.delay.ms", "100");
 
-    /** Creates the topic on a single broker that runs Kafka's default manager. */
+    /** Creates the topic on a single broker that runs Kafka's own manager. */
     static AgedTopic create(TestCluster cluster, int partitions, int deleted) {
         NewTopic wanted = new NewTopic(NAME, partitions, (short) 1).configs(CONFIG);
         Uuid id = Kafka.answer(cluster.admin().createTopics(List.of(wanted)).topicId(NAME), "creating " + NAME);

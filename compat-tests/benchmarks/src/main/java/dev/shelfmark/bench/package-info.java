@@ -1,4 +1,4 @@
-/** {@code bin/bench}: Kafka's own metadata manager and Shelfmark, measured side by side. */
+/** {@code bin/bench}: Kafka's own manager and Shelfmark, measured side by side. */
 @NullMarked
 package dev.shelfmark.bench;
 

@@ -72,7 +72,7 @@ public final class Soak implements Callable<Integer> {
             names = "--differential",
             paramLabel = "N",
             description = "Instead of the other faults, applies the same random operations to a cluster with Kafka's"
-                    + " default manager and to one with Shelfmark, and compares what they keep. Runs N seeds, from"
+                    + " own manager and to one with Shelfmark, and compares what they keep. Runs N seeds, from"
                     + " --seed upwards, each with " + Differential.HISTORIES + " topics. Ignores --minutes.")
     private int differential;
 

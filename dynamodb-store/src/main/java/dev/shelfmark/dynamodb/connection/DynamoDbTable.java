@@ -236,8 +236,9 @@ public final class DynamoDbTable implements AutoCloseable {
         } catch (SdkException | IllegalStateException | RejectedExecutionException e) {
             cause.addSuppressed(e);
             // We warn against creating the table, because a backup cannot be restored under a name that is taken.
-            String next = "if it was deleted or is being restored, do not create it, and follow docs/guides/restore.md."
-                    + " Otherwise, check dynamodb.table and dynamodb.region, or run 'shelfmark upgrade-schema' for a new catalogue";
+            String next =
+                    "if it was deleted or is being restored, do not create it, and follow docs/guides/recovery.md."
+                            + " Otherwise, check dynamodb.table and dynamodb.region, or run 'shelfmark upgrade-schema' for a new catalogue";
             return new StoreException.SchemaMismatch(withAddress() + ": there is no such table; " + next, cause);
         }
     }

@@ -386,7 +386,7 @@ public final class PartitionReader {
     private StoreException.Unavailable stillBeingApplied() {
         return new StoreException.PartialCommit(
                 "read of " + key + " in DynamoDB table " + table.name()
-                        + ": the last commit is only partly visible. Either it is still being applied, or the table was restored to a moment in the middle of that commit. If this error persists, see \"Restoring\" in docs/guides/dynamodb.md",
+                        + ": the last commit is only partly visible. Either it is still being applied, or the table was restored to a moment in the middle of that commit. If this error persists, see docs/guides/dynamodb.md#restore-the-table",
                 summaryVersion,
                 Math.max(summaryVersion, highestVersion));
     }

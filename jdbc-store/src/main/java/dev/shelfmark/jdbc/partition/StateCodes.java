@@ -54,7 +54,7 @@ public final class StateCodes {
     }
 
     public static TopicManagerStatus topicManager(String word) {
-        return constant(TopicManagerStatus.values(), StateCodes::word, "status of Kafka's manager", word);
+        return constant(TopicManagerStatus.values(), StateCodes::word, "status of Kafka's own manager", word);
     }
 
     /**

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The SQL uses nothing that PostgreSQL's compatible engines do not document: see docs/development/engines.md. */
+/** The SQL uses nothing that PostgreSQL's compatible engines do not document. */
 final class PortableSqlTest {
 
     /** In whatever case, with any space between. */

@@ -57,7 +57,7 @@ record BrokerFile(
     /** Returns the settings as the plugin gets them, except for the settings of Kafka's own manager. */
     Map<String, String> forPlugin(String clusterId) {
         Map<String, String> own = new TreeMap<>(prefixed());
-        // The plugin does not validate the settings of Kafka's manager, and their placeholders may refer to secrets
+        // The plugin does not validate the settings of Kafka's own manager, and their placeholders may refer to secrets
         // that exist only on the broker.
         own.keySet().removeIf(key -> key.startsWith("remote.log.metadata."));
         Map<String, String> given = new TreeMap<>(new ConfigFile(path.toString(), settings).resolve(own));

@@ -71,7 +71,7 @@ final class BrokerFileCheck {
         if (file.change() == null) {
             check.checkKafkasManager(layout);
         } else {
-            // Strimzi itself writes the listener and the login of Kafka's manager.
+            // Strimzi itself writes the listener and the login of Kafka's own manager.
             check.found.addAll(file.change().obstacles());
         }
         file.namedFiles().forEach(named -> check.checkReadable(List.of(named)));

@@ -132,7 +132,8 @@ final class Cutover implements Switchover.Work {
             throw e;
         }
         run.progress.line(CutoverMarker.IN_PLACE);
-        // Kafka's manager acknowledges a write only after reading it back, and it cannot read past the marker. So this
+        // Kafka's own manager acknowledges a write only after reading it back, and it cannot read past the marker. So
+        // this
         // import finds every acknowledged write, even from a broker that the controller did not list.
         MetadataTopic imported;
         try (BulkLoader loader = run.state.claim()) {

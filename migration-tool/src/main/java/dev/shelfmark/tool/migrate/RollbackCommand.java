@@ -108,7 +108,7 @@ public final class RollbackCommand extends ToolCommand {
 
     private void prepareAndMove(Migration run) {
         if (run.topic.describe().records() == 0) {
-            // Mark the empty topic, or a broker that is started with Kafka's manager by mistake would conclude that
+            // Mark the empty topic, or a broker that is started with Kafka's own manager by mistake would conclude that
             // nothing is tiered.
             run.topic.putMarkers();
         }

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** Reads what the brokers of a migrating cluster report about Kafka's own metadata manager. */
+/** Reads what the brokers of a migrating cluster report about Kafka's own manager. */
 final class TopicManagers {
 
     /** Long enough for a migrating broker to write several heartbeats, and to repeat a failed probe. */

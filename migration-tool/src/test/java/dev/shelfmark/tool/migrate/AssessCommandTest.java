@@ -99,7 +99,7 @@ class AssessCommandTest extends MigratingCluster {
         Path report = directory.resolve("report.html");
         String screen = assess("--report", report.toString()).exits(0).out();
         assertThat(screen)
-                .contains("orders: 2.0 KiB in 2 segments", "1 INCOMPLETE_ROW", "Kafka's default is sufficient");
+                .contains("orders: 2.0 KiB in 2 segments", "1 INCOMPLETE_ROW", "Kafka's own manager is sufficient");
         assertThat(screen.lines()).hasSizeLessThan(25);
         assertThat(report).content().contains("INCOMPLETE_ROW", "shelfmark assess");
         assertThat(report)
@@ -118,7 +118,7 @@ class AssessCommandTest extends MigratingCluster {
 
         shell.brokers.topics.put(ORDERS.topicId(), MemoryBrokers.tiered("orders", "retention.bytes=1000000"));
         assertThat(assess().exits(0).out())
-                .contains("Kafka's default is sufficient", "Risk: retention.bytes is set on 1 tiered topic")
+                .contains("Kafka's own manager is sufficient", "Risk: retention.bytes is set on 1 tiered topic")
                 .satisfies(report -> assertThat(report.lines().count()).isGreaterThan(linesWithoutRisk));
         assertThat(json(0).get("topicsWithRetentionBytes").asLong()).isEqualTo(1);
     }

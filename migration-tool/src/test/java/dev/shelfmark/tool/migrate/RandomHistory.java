@@ -54,7 +54,7 @@ final class RandomHistory {
         return this;
     }
 
-    /** From now on no segment lies within another, whose last offsets Kafka's manager would then miss. */
+    /** From now on no segment lies within another, whose last offsets Kafka's own manager would then miss. */
     RandomHistory withoutOverlaps() {
         overlaps = false;
         return this;

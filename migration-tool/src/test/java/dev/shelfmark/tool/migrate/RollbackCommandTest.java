@@ -64,7 +64,7 @@ class RollbackCommandTest extends MigratingCluster {
         assertThat(fenced()).hasSize(3);
     }
 
-    /** A former leader's late upload lies within another segment, whose last offsets Kafka's manager then misses. */
+    /** A former leader's late upload lies within another segment, whose last offsets Kafka's own manager then misses. */
     @Test
     void offsetsThatKafkaWillNotFindAreTheLastLineAndFailTheCommand() {
         AuditFixture late = AuditFixture.of(shell.store(), "late", 0)
@@ -432,8 +432,8 @@ class RollbackCommandTest extends MigratingCluster {
                         "the database has gone back to an earlier state"));
         shell.store().putBrokerRecord(Shell.CLUSTER, new BrokerRecord(3, 0, notice));
 
-        assertThat(rollback().exits(1).err()).contains("has gone back to an earlier state", "restore.md");
-        assertThat(migrate().exits(1).err()).contains("has gone back to an earlier state", "restore.md");
+        assertThat(rollback().exits(1).err()).contains("has gone back to an earlier state", "recovery.md");
+        assertThat(migrate().exits(1).err()).contains("has gone back to an earlier state", "recovery.md");
         assertThat(now().revision()).isEqualTo(4);
     }
 }

@@ -5,15 +5,15 @@ public final class NextSteps {
 
     public static final String AFTER_REFUSAL =
             "do not restart brokers. Unless a repair is already running, make sure that this is the right database,"
-                    + " and then run 'shelfmark repair' with the brokers and the bucket (docs/guides/restore.md)";
+                    + " and then run 'shelfmark repair' with the brokers and the bucket (docs/guides/recovery.md)";
 
     static final String FOR_OTHER_PROCESS = "give that process its own database";
 
     static final String FOR_LIKELY_OTHER_PROCESS = FOR_OTHER_PROCESS
-            + ". Only if Kafka lists it as a broker of this cluster, follow docs/guides/restore.md instead";
+            + ". Only if Kafka lists it as a broker of this cluster, follow docs/guides/recovery.md instead";
 
     static final String FOR_UNREGISTERED_CLUSTER =
-            "if the cluster has used Shelfmark before, do not restart brokers, and follow docs/guides/restore.md."
+            "if the cluster has used Shelfmark before, do not restart brokers, and follow docs/guides/recovery.md."
                     + " Otherwise, run 'shelfmark migrate', or 'shelfmark init' for a new cluster";
 
     static final String FOR_READ_ONLY_DATABASE =
@@ -45,7 +45,7 @@ public final class NextSteps {
     public static String forQuarantine(String clusterId) {
         return "run 'shelfmark repair'. However, if the database was restored from a backup, first pause tiered storage with"
                 + " 'shelfmark state set " + clusterId
-                + " recovering --yes --note recovery', and follow docs/guides/restore.md";
+                + " recovering --yes --note recovery', and follow docs/guides/recovery.md";
     }
 
     /** Returns a step with a capital letter and a full stop. */

@@ -56,7 +56,7 @@ public final class StateMeaning {
                         + "run 'shelfmark migrate'");
             case RECOVERING ->
                 Optional.of(
-                        "do not restart brokers. Unless a repair is already running, follow docs/guides/restore.md (during a move: docs/guides/lifecycle.md)");
+                        "do not restart brokers. Unless a repair is already running, follow docs/guides/recovery.md (during a move: docs/guides/lifecycle.md)");
             case READY -> Optional.empty();
         };
     }

@@ -13,7 +13,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Up to {@link #MAX_SIZE} consecutive segments, stored as one array per field. This takes about 80 bytes per segment, a
+ * Up to {@link #MAX_SIZE} consecutive segments, stored as one array per field. This takes about 88 bytes per segment, a
  * fraction of what an object for each segment would take. Never empty. Immutable, so readers need no lock.
  */
 final class SegmentChunk {

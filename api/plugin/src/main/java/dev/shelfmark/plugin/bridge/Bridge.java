@@ -107,7 +107,7 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
         this.confirmedWrites = new ConfirmedWrites(config.brokerId(), permits, topic, catalogue, metrics, environment);
     }
 
-    /** Triggers a poll, so that waiting writes and the heartbeat react at once to a change in Kafka's manager. */
+    /** Triggers a poll, so that waiting writes and the heartbeat react at once to a change in Kafka's own manager. */
     private void pollNow() {
         CompletableFuture<ClusterSnapshot> unused = catalogue.watch().nextPoll();
     }
@@ -144,7 +144,7 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
     }
 
     /**
-     * Whether we can keep the running instance of Kafka's manager. A new instance answers only after it has read the
+     * Whether we can keep the running instance of Kafka's own manager. A new instance answers only after it has read the
      * whole topic, whereas an old one keeps answering from its cache. So we need a new instance in these cases:
      *
      * <ul>
@@ -178,7 +178,7 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
         }
         boolean lacksTopic =
                 snapshot.writable() == SourceOfTruth.TOPIC && topic.current().isEmpty();
-        return lacksTopic ? Optional.of("Kafka's own metadata manager to be started") : Optional.empty();
+        return lacksTopic ? Optional.of("Kafka's own manager to be started") : Optional.empty();
     }
 
     private TopicManagerStatus topicManagerStatus(ClusterSnapshot snapshot) {
@@ -299,17 +299,17 @@ public final class Bridge implements ClusterWatch.ClusterObserver {
         return snapshot.expired(ticker.nanoTime()) ? SourceOfTruth.NEITHER : snapshot.source();
     }
 
-    /** Tells Kafka's manager which partitions this broker now leads and follows. Never blocks. */
+    /** Tells Kafka's own manager which partitions this broker now leads and follows. Never blocks. */
     public void onLeadershipChanges(Set<TopicIdPartition> leaders, Set<TopicIdPartition> followers) {
         topic.onLeadershipChanges(leaders, followers);
     }
 
-    /** Tells Kafka's manager which partitions this broker no longer has. Never blocks. */
+    /** Tells Kafka's own manager which partitions this broker no longer has. Never blocks. */
     public void onStopPartitions(Set<TopicIdPartition> partitions) {
         topic.onStopPartitions(partitions);
     }
 
-    /** Waits until the deadline for writes that are being confirmed, and closes Kafka's manager. */
+    /** Waits until the deadline for writes that are being confirmed, and closes Kafka's own manager. */
     public void close(Deadline deadline) {
         confirmedWrites.close(deadline);
         readiness.close();

@@ -162,7 +162,7 @@ final class ConfirmedWrites {
                 answer = catalogue.writes().writePastWindow(pending.request);
             }
         } catch (IllegalStateException notStarted) {
-            // Kafka's manager is starting or closing, and has sent nothing.
+            // Kafka's own manager is starting or closing, and has sent nothing.
             LOG.debug("{}: not sent yet", pending.request, notStarted);
             return retryLater(permit);
         } catch (RemoteStorageException | RuntimeException | Error e) {

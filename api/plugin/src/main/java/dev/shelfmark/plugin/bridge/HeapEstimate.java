@@ -57,7 +57,7 @@ final class HeapEstimate {
         warnings.log(
                 TopicManagerStatus.NOT_ENOUGH_HEAP,
                 omitted -> LOG.warn(
-                        "After a rollback Kafka's own metadata manager would need {} MiB of heap for {} segments, and this"
+                        "After a rollback Kafka's own manager would need {} MiB of heap for {} segments, and this"
                                 + " broker can spare {} MiB. Restart the broker with a larger heap first",
                         needed >> 20,
                         segments,

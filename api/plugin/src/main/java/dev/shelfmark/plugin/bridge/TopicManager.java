@@ -32,7 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates and closes Kafka's own metadata manager. That manager runs only while the metadata topic is the source of
+ * Creates and closes Kafka's own manager. That manager runs only while the metadata topic is the source of
  * truth, and a rollback gets a new instance. This class remembers the broker's partitions, so that it can announce them
  * to each new instance.
  *
@@ -82,7 +82,7 @@ final class TopicManager {
     private volatile TopicManagerStatus lastProbed = TopicManagerStatus.STARTABLE;
 
     /**
-     * Kafka's manager and its settings are not touched until {@link #open} or {@link #probe} is called.
+     * Kafka's own manager and its settings are not touched until {@link #open} or {@link #probe} is called.
      *
      * @param whenOpened runs after each start of a manager, on a thread of this class
      */
@@ -100,7 +100,7 @@ final class TopicManager {
         this.thread = environment.scheduler(config.brokerId(), "topic");
     }
 
-    /** Returns why Kafka's manager would reject its settings, if it would. */
+    /** Returns why Kafka's own manager would reject its settings, if it would. */
     private Optional<String> wrongSettings() {
         if (settings.getOrDefault(BOOTSTRAP, "").toString().isEmpty()) {
             return Optional.of("remote.log.metadata.manager.listener.name is not set");
@@ -118,7 +118,7 @@ final class TopicManager {
         }
     }
 
-    /** Returns the partitions that this broker leads or follows. Kafka's manager caches all their segments. */
+    /** Returns the partitions that this broker leads or follows. Kafka's own manager caches all their segments. */
     synchronized Set<TopicIdPartition> partitions() {
         return Set.copyOf(partitions);
     }
@@ -127,16 +127,15 @@ final class TopicManager {
         return Optional.ofNullable(current);
     }
 
-    /** Reads from Kafka's manager. If the manager is starting or closing, throws an exception that Kafka retries. */
+    /** Reads from Kafka's own manager. If the manager is starting or closing, throws an exception that Kafka retries. */
     <T> T read(TopicCall<T> question) throws RemoteStorageException {
         RemoteLogMetadataManager manager = current()
-                .orElseThrow(
-                        () -> KafkaExceptions.notReady(
-                                "Kafka's metadata topic is the source of truth, and Kafka's own metadata manager has not started yet"));
+                .orElseThrow(() -> KafkaExceptions.notReady(
+                        "Kafka's metadata topic is the source of truth, and Kafka's own manager has not started yet"));
         try {
             return question.on(manager);
         } catch (IllegalStateException e) {
-            throw KafkaExceptions.notReady("Kafka's own metadata manager is starting or closing: " + e.getMessage());
+            throw KafkaExceptions.notReady("Kafka's own manager is starting or closing: " + e.getMessage());
         } catch (RemoteResourceNotFoundException e) {
             if (current == manager) {
                 throw e;
@@ -167,7 +166,7 @@ final class TopicManager {
         try {
             return readyFor(partition).isPresent();
         } catch (RuntimeException | Error e) {
-            LOG.debug("Kafka's own metadata manager cannot tell whether it is ready", e);
+            LOG.debug("Kafka's own manager cannot tell whether it is ready", e);
             return false;
         }
     }
@@ -211,7 +210,7 @@ final class TopicManager {
                 .orElseGet(() -> probe.probe(settings, loader));
         if (result.status().isFailure() && result.status() != lastProbed) {
             LOG.warn(
-                    "Kafka's own metadata manager cannot start on this broker: {}. The broker needs it before a cutover"
+                    "Kafka's own manager cannot start on this broker: {}. The broker needs it before a cutover"
                             + " and for a rollback. Check {}remote.log.metadata.* and"
                             + " remote.log.metadata.manager.listener.name (docs/guides/migration.md)",
                     result.detail(),
@@ -269,7 +268,7 @@ final class TopicManager {
             }
         } catch (ReflectiveOperationException | RuntimeException | Error e) {
             found = TopicManagerStatus.START_FAILED;
-            LOG.error("Kafka's own metadata manager cannot be started; trying again", e);
+            LOG.error("Kafka's own manager cannot be started; trying again", e);
         } finally {
             // Retry even if logging the failure throws.
             synchronized (this) {
@@ -324,7 +323,7 @@ final class TopicManager {
             } catch (NoSuchMethodException before42) {
                 LOG.debug("Brokers before 4.2 start their manager when they configure it", before42);
             }
-            LOG.info("Kafka's own metadata manager has started (assigned partitions: {})", assigned.size());
+            LOG.info("Kafka's own manager has started (assigned partitions: {})", assigned.size());
             inUse = true;
         } finally {
             if (!inUse) {
@@ -339,13 +338,13 @@ final class TopicManager {
     private static void close(RemoteLogMetadataManager manager) {
         try {
             manager.close();
-            LOG.info("Kafka's own metadata manager has been closed, which frees its memory");
+            LOG.info("Kafka's own manager has been closed, which frees its memory");
         } catch (IOException | RuntimeException | Error e) {
-            LOG.warn("Kafka's own metadata manager could not be closed", e);
+            LOG.warn("Kafka's own manager could not be closed", e);
         }
     }
 
-    /** Kafka's manager treats leaders and followers alike, and keeps a partition until Kafka stops it. */
+    /** Kafka's own manager treats leaders and followers alike, and keeps a partition until Kafka stops it. */
     synchronized void onLeadershipChanges(Set<TopicIdPartition> leaders, Set<TopicIdPartition> followers) {
         partitions.addAll(leaders);
         partitions.addAll(followers);
@@ -364,8 +363,8 @@ final class TopicManager {
             // Kafka reports each change only once, so this manager might never load or release the partition. We
             // therefore replace the manager. We log in the background, because logging can fail too, and the caller is
             // the broker's metadata thread.
-            thread.execute(() ->
-                    LOG.error("Kafka's own metadata manager failed in a leadership callback; it will be replaced", e));
+            thread.execute(
+                    () -> LOG.error("Kafka's own manager failed in a leadership callback; it will be replaced", e));
             drop();
             open();
         }
@@ -391,7 +390,7 @@ final class TopicManager {
         try {
             closing.get(CLOSE_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("Kafka's own metadata manager has not closed within {} s", CLOSE_LIMIT.toSeconds(), e);
+            LOG.warn("Kafka's own manager has not closed within {} s", CLOSE_LIMIT.toSeconds(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

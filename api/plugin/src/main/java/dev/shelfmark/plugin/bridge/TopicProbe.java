@@ -3,7 +3,7 @@ package dev.shelfmark.plugin.bridge;
 import dev.shelfmark.store.cluster.TopicManagerStatus;
 import java.util.Map;
 
-/** Finds out whether Kafka's own metadata manager could start, without starting it. */
+/** Finds out whether Kafka's own manager could start, without starting it. */
 @FunctionalInterface
 public interface TopicProbe {
 

@@ -21,7 +21,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
  * </ul>
  *
  * <p>An {@link Ordinary} cycle therefore sees neither of these, and is followed by a {@link CleanUp} if there are
- * <i>leftovers</i>: segments that Kafka deletes without moving the log start offset. It is safe to hide the beginning
+ * <i>pending deletions</i>: segments that Kafka deletes without moving the log start offset. It is safe to hide the beginning
  * of a list below that offset, and the end of a list. A segment in between must stay, because Kafka would otherwise
  * move the log start offset past it.
  *
@@ -57,7 +57,7 @@ sealed interface RetentionCycle {
         private final LogStart log;
         private final long knownOffset;
         private final UnfinishedDeletions deletions;
-        private final Runnable onLeftover;
+        private final Runnable onPendingDeletion;
         private final OffsetRanges finished = new OffsetRanges();
 
         /** The start of the first segment that Kafka may also count as a local one. */
@@ -65,20 +65,20 @@ sealed interface RetentionCycle {
 
         /**
          * @param knownOffset the highest tiered offset that the leader is certain to know
-         * @param onLeftover is told whenever a leftover is hidden
+         * @param onPendingDeletion is told whenever a pending deletion is hidden
          */
-        Ordinary(LogStart log, long knownOffset, UnfinishedDeletions deletions, Runnable onLeftover) {
+        Ordinary(LogStart log, long knownOffset, UnfinishedDeletions deletions, Runnable onPendingDeletion) {
             this.log = log;
             this.knownOffset = knownOffset;
             this.deletions = deletions;
-            this.onLeftover = onLeftover;
+            this.onPendingDeletion = onPendingDeletion;
         }
 
         /**
          * {@inheritDoc}
          *
          * <p>Once this list has had the same sum as the epochs' lists, Kafka 4.3 takes its sum from here alone. The
-         * leftovers must therefore be missing here too. Segments that count twice must stay, so that the sums differ.
+         * pending deletions must therefore be missing here too. Segments that count twice must stay, so that the sums differ.
          */
         @Override
         public boolean showsInPartition(RemoteLogSegmentMetadata segment) {
@@ -105,10 +105,10 @@ sealed interface RetentionCycle {
                             + " on are tiered, and would count their local copies as well";
         }
 
-        /** Takes note of a segment, and returns false if it is a leftover. */
+        /** Takes note of a segment, and returns false if it is a pending deletion. */
         private boolean examine(RemoteLogSegmentMetadata segment) {
             if (log.isAfter(segment) || deletions.retries(segment)) {
-                onLeftover.run();
+                onPendingDeletion.run();
                 return false;
             }
             if (segment.state() == COPY_SEGMENT_FINISHED) {
@@ -140,9 +140,9 @@ sealed interface RetentionCycle {
     }
 
     /**
-     * A cycle that can select only leftovers, so it does not matter that its sum is wrong.
+     * A cycle that can select only pending deletions, so it does not matter that its sum is wrong.
      *
-     * @param onlyBelowLogStart whether to leave out the other leftovers. Kafka gives up at the first deletion that
+     * @param onlyBelowLogStart whether to leave out the other pending deletions. Kafka gives up at the first deletion that
      *     fails, and it turns to the epochs below the log start offset last, so one object that cannot be deleted would
      *     otherwise keep those segments for ever
      */

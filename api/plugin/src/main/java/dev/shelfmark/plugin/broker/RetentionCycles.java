@@ -75,7 +75,7 @@ public final class RetentionCycles {
          */
         private int cyclesAfterMove;
 
-        /** Kept across elections, so that leftovers go even if no leadership lasts for two cycles. */
+        /** Kept across elections, so that pending deletions go even if no leadership lasts for two cycles. */
         private volatile boolean isCleanUpDue;
 
         private volatile boolean cleansOnlyBelowLogStart;

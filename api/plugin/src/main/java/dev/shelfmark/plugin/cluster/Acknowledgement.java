@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param state the cluster's state at that revision, or null if nothing is acknowledged
  * @param revision the revision, or 0 if nothing is acknowledged
  * @param waitingFor what keeps the broker from acknowledging a later revision, for display; may be empty
- * @param topicManager the status of Kafka's own metadata manager
+ * @param topicManager the status of Kafka's own manager
  */
 public record Acknowledgement(
         @Nullable ClusterState state, long revision, String waitingFor, TopicManagerStatus topicManager) {

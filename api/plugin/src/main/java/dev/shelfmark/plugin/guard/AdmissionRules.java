@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class AdmissionRules {
 
     private static final String NEXT_STEP =
-            ". Tiered storage stays paused until the broker reaches the right database, or 'shelfmark repair' has recovered this one. Do not restart the brokers, and follow docs/guides/restore.md";
+            ". Tiered storage stays paused until the broker reaches the right database, or 'shelfmark repair' has recovered this one. Do not restart the brokers, and follow docs/guides/recovery.md";
 
     private AdmissionRules() {}
 
@@ -159,7 +159,7 @@ final class AdmissionRules {
         // Revisions start over in a catalogue that replaces ours, and in one that is being imported again.
         boolean beginsAgain = !isSame && (isAccepted || now.cluster().state() == ClusterState.IMPORTING);
         // An older revision is harmless if both revisions name the topic as the source of truth. Even if the database
-        // has lost a cutover that this broker never saw, Kafka's manager stops at the cutover marker in the topic.
+        // has lost a cutover that this broker never saw, Kafka's own manager stops at the cutover marker in the topic.
         boolean staysOnTopic = isSame
                 && seen.source() == SourceOfTruth.TOPIC
                 && now.cluster().state().sourceOfTruth() == SourceOfTruth.TOPIC;

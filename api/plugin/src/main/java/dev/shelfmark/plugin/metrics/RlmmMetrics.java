@@ -207,7 +207,7 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
         LOG.warn(
                 "The cache is too small for the partitions that this broker leads, so some of them are read from the database"
                         + " again and again. They need room for {} segments, and the cache has {}. Set rlmm.config.{}={},"
-                        + " which leaves room to grow, at about 80 bytes of heap for each segment (logged once)",
+                        + " which leaves room to grow, at about 88 bytes of heap for each segment (logged once)",
                 needed,
                 capacity,
                 RlmmConfig.CACHE_MAX_SEGMENTS,

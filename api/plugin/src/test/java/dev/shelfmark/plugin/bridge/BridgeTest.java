@@ -910,7 +910,7 @@ final class BridgeTest {
 
         Awaitility.await().during(Duration.ofMillis(2_500)).atMost(SOON).until(() -> broker.isReady(partition));
         assertThat(polls)
-                .as("at most the poll that Kafka's manager asked for when it started")
+                .as("at most the poll that Kafka's own manager asked for when it started")
                 .hasValueLessThan(2);
         assertThat(beat()).contains(settled);
     }
@@ -999,8 +999,7 @@ final class BridgeTest {
         move(ClusterState.IMPORTING);
         broker.configure(settings("remote.log.metadata.common.client.bootstrap.servers", "localhost:" + port));
         broker.onPartitionLeadershipChanges(Set.of(), Set.of(partition));
-        soon(() -> assertThat(beat().map(BrokerHeartbeat::waitingFor))
-                .contains("Kafka's own metadata manager to be started"));
+        soon(() -> assertThat(beat().map(BrokerHeartbeat::waitingFor)).contains("Kafka's own manager to be started"));
         assertThat(topic.managers).isEmpty();
         listener = new ServerSocket(port);
         awaitAcknowledged();

@@ -25,7 +25,7 @@ final class InFlightWritesTest {
     @Test
     void theAcknowledgementOfALostRevisionDoesNotPassForThatOfItsSuccessor() {
         poll(DRAINING_TO_READY, 2, "");
-        poll(IMPORTING, 1, "Kafka's manager");
+        poll(IMPORTING, 1, "Kafka's own manager");
         Permit permit = writes.begin().orElseThrow();
 
         assertThat(poll(DRAINING_TO_READY, 2, "").state()).isNull();

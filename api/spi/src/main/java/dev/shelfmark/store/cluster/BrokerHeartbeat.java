@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param lease how long the broker may rely on the cluster's record after it last read it
  * @param at when the heartbeat was written, by the store's clock
  * @param waitingFor what keeps the broker from acknowledging a later revision, for display; may be empty
- * @param topicManager whether Kafka's own metadata manager runs on the broker, or could start
+ * @param topicManager whether Kafka's own manager runs on the broker, or could start
  * @param safeguardsOff the safeguards that are off on the broker, each with a single line that gives the cause and what
  *     to do about it
  */
@@ -55,7 +55,7 @@ public record BrokerHeartbeat(
         }
     }
 
-    /** Creates a heartbeat with no status for Kafka's own metadata manager, and with all safeguards on. */
+    /** Creates a heartbeat with no status for Kafka's own manager, and with all safeguards on. */
     public BrokerHeartbeat(
             String clusterId,
             int brokerId,

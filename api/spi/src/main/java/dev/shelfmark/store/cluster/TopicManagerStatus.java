@@ -1,7 +1,7 @@
 package dev.shelfmark.store.cluster;
 
 /**
- * What a broker of a migrating cluster reports about Kafka's own metadata manager. That manager shuts the broker down
+ * What a broker of a migrating cluster reports about Kafka's own manager. That manager shuts the broker down
  * if it cannot start, so the plugin first checks that the manager's settings give access to the metadata topic. The
  * constants' names are stored in the database, so they must not change.
  */

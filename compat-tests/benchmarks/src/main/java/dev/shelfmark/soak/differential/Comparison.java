@@ -29,7 +29,7 @@ final class Comparison {
      *
      * @param protectedRecords the committed records that the settings protect
      * @param lostByUs how many of those Shelfmark's cluster does not serve
-     * @param lostByDefault how many of those the cluster with Kafka's manager does not serve
+     * @param lostByDefault how many of those the cluster with Kafka's own manager does not serve
      */
     record Tally(int protectedRecords, int lostByUs, int lostByDefault) {
         static final Tally NONE = new Tally(0, 0, 0);
@@ -86,7 +86,7 @@ final class Comparison {
 
         String outcomes = "\n    Shelfmark: " + our + "\n    default:   " + their;
         BitSet lost = without(lostByUs, lostByDefault);
-        // Kafka's manager loses these records, but a migration must save them.
+        // Kafka's own manager loses these records, but a migration must save them.
         lost.or(lostByUs.get(0, written.inheritedBelow()));
         if (!lost.isEmpty()) {
             differences.add(log.id() + " has LOST the records " + Outcome.ranges(lost) + outcomes);
@@ -141,14 +141,14 @@ final class Comparison {
                 + objects.get(objects.size() - 1);
     }
 
-    /** Returns whether more than the active segment is waiting for its upload, although it is not with Kafka's manager. */
+    /** Returns whether more than the active segment is waiting for its upload, although it is not with Kafka's own manager. */
     static boolean stalls(Settings settings, int records, Outcome our, Outcome their) {
         return settings.copies()
                 && records - our.firstWaiting() > RECORDS_PER_SEGMENT
                 && records - their.firstWaiting() <= RECORDS_PER_SEGMENT;
     }
 
-    /** Returns whether old objects stay beside their new copies, although they do not with Kafka's manager. */
+    /** Returns whether old objects stay beside their new copies, although they do not with Kafka's own manager. */
     static boolean keepsReplaced(Settings settings, Outcome our, Outcome their) {
         return settings.tiered()
                 && our.replaced().size() > REPEATED_BY_A_NEW_LEADER

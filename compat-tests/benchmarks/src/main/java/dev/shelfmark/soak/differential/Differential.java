@@ -82,7 +82,7 @@ public record Differential(KafkaDistribution kafka, CatalogueServer catalogue, P
         Optional<String> theirProblem = theirs.abandonedBecause(topic);
         if (theirProblem.isPresent()) {
             System.out.println(
-                    Script.topicName(topic) + " is not compared. With Kafka's manager, " + theirProblem.get());
+                    Script.topicName(topic) + " is not compared. With Kafka's own manager, " + theirProblem.get());
             return new Verdict(false, Tally.NONE, Optional.empty());
         }
         Optional<String> ourProblem = ours.abandonedBecause(topic);

@@ -11,7 +11,7 @@ import java.util.Locale;
  */
 record Fault(Kind kind, int broker, Moment moment, Duration length) {
 
-    /** What happens. An outage of the database has no counterpart in the cluster with Kafka's manager. */
+    /** What happens. An outage of the database has no counterpart in the cluster with Kafka's own manager. */
     enum Kind {
         RESTART,
         KILL,

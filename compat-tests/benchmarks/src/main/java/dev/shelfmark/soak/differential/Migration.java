@@ -22,8 +22,8 @@ import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Migrates a cluster that has begun its histories on Kafka's manager, as an operator would who accepts every loss that
- * the command names. Those records are excused, as are the records that Kafka's manager has lost before.
+ * Migrates a cluster that has begun its histories on Kafka's own manager, as an operator would who accepts every loss that
+ * the command names. Those records are excused, as are the records that Kafka's own manager has lost before.
  *
  * @param withPlugin the brokers' settings after their restart
  * @param directory where the command keeps its files

@@ -21,7 +21,7 @@ record Script(List<Round> rounds) {
 
     private static final int ROUNDS = 8;
 
-    /** How many segments of large partitions a run can afford, as Kafka's manager uploads about ten per second. */
+    /** How many segments of large partitions a run can afford, as Kafka's own manager uploads about ten per second. */
     private static final int LARGE_SEGMENTS = 1000;
 
     private static final List<Kind> OUTAGES = List.of(Kind.RESTART, Kind.KILL, Kind.KILL_ALL, Kind.DATABASE_OUTAGE);

@@ -87,7 +87,7 @@ final class Side implements AutoCloseable {
                 .toList();
     }
 
-    /** Starts a cluster with Kafka's default manager. The brokers' output is collected in {@code logs}. */
+    /** Starts a cluster with Kafka's own manager. The brokers' output is collected in {@code logs}. */
     static Side withKafkasManager(KafkaDistribution kafka, Path logs) {
         TestCluster cluster = builder(kafka).catalogue(kafkasManager()).start();
         return new Side("default", kafka, cluster, null, null, logs);
@@ -100,7 +100,7 @@ final class Side implements AutoCloseable {
         return new Side("shelfmark", kafka, cluster, database, null, logs);
     }
 
-    /** Starts a cluster with Kafka's manager, which gets the plugin when the script migrates. */
+    /** Starts a cluster with Kafka's own manager, which gets the plugin when the script migrates. */
     static Side migrating(KafkaDistribution kafka, CatalogueServer database, Path plugin, Path logs) {
         Map<String, String> withPlugin = kafkasManager();
         withPlugin.putAll(shelfmark(database, plugin));
@@ -307,7 +307,7 @@ final class Side implements AutoCloseable {
         }
     }
 
-    /** The cluster with Kafka's manager only restarts, so that both clusters get new leaders. */
+    /** The cluster with Kafka's own manager only restarts, so that both clusters get new leaders. */
     private void migrate() {
         if (migration == null) {
             restartEachBroker(broker -> {});

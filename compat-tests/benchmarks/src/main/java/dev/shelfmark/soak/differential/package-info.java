@@ -1,5 +1,5 @@
 /**
- * The differential test: the same seeded operations on two real clusters, one with Kafka's default manager and one with
+ * The differential test: the same seeded operations on two real clusters, one with Kafka's own manager and one with
  * Shelfmark. {@code Script} holds the operations, {@code Side} applies them to one cluster, {@code TopicModel} works out
  * what the settings protect, and {@code Comparison} judges the outcome.
  */

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows docs/guides/deploy.md, mistakes included, with real brokers, a real database and a real {@link ControlPlane}. The
+ * Follows docs/guides/kubernetes.md, mistakes included, with real brokers, a real database and a real {@link ControlPlane}. The
  * test takes the place of Strimzi's operator, by restarting the brokers with the settings of the {@code Kafka} resource.
  * The brokers run outside containers, and load the plugin from a copy of its image's files.
  */

@@ -75,7 +75,7 @@ class ManifestsTest {
     @Test
     void theCommandsOfTheGuideWork() throws IOException {
         kubernetes.createKafka(Map.of());
-        List<String> commands = Files.readString(Checkout.root().resolve("docs/guides/deploy.md"))
+        List<String> commands = Files.readString(Checkout.root().resolve("docs/guides/kubernetes.md"))
                 .lines()
                 .filter(line -> line.matches("kubectl (apply|create|patch|delete|rollout) .*"))
                 .filter(line -> !line.contains("run-job"))

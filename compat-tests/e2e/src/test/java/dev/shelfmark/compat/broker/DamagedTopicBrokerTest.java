@@ -139,7 +139,7 @@ class DamagedTopicBrokerTest {
                     .contains("marked as out of date");
         }
 
-        /** The listener of Kafka's manager wants SASL, and the broker has no such settings. */
+        /** The listener of Kafka's own manager wants SASL, and the broker has no such settings. */
         void checkARollbackWithoutTheLogin() {
             assertThat(withBrokers("rollback", "--yes").exits(1).output())
                     .contains("broker 1 cannot start Kafka's own manager", "common.client", "the cluster stays ready");

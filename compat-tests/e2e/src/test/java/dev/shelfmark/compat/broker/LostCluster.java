@@ -26,6 +26,7 @@ final class LostCluster {
         COPY,
         FINISH,
         RETENTION,
+        SHOW_DELETION,
         DELETE
     }
 
@@ -54,9 +55,10 @@ final class LostCluster {
         placeholders.put("/opt/kafka", KafkaDistribution.locate().directory().toString());
     }
 
-    /** Every command below a heading of the page. */
+    /** Every command below a heading of that page or of recovery.md. */
     static List<String> commands(String heading) throws IOException {
-        String page = Files.readString(Checkout.root().resolve("docs/guides/restore.md"));
+        String page = Files.readString(Checkout.root().resolve("docs/guides/recovery.md"))
+                + Files.readString(Checkout.root().resolve("docs/guides/restore.md"));
         int start = page.indexOf("## " + heading);
         return Pattern.compile("(?s)```sh\n(.*?)```")
                 .matcher(page.substring(start).split("\n## ", -1)[0])

@@ -312,7 +312,7 @@ class MigrationBrokerTest {
                     .toList();
         }
 
-        /** Kafka's manager would expect 50 partitions, find 3, and end the broker's process. */
+        /** Kafka's own manager would expect 50 partitions, find 3, and end the broker's process. */
         private void rollBackWithoutTheManagersSettings() {
             Map<String, String> forgotten = new HashMap<>(edited);
             forgotten.keySet().removeAll(old.keySet());

@@ -35,12 +35,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A real broker's catalogue is lost or goes back, and the commands of docs/guides/restore.md recover it, as they are written. */
+/** A real broker's catalogue is lost or goes back, and the commands of docs/guides/recovery.md recover it, as they are written. */
 @Tag("long-commands")
 @Timeout(900)
 class RecoveryBrokerTest {
 
-    private static final String CLOSE = "Pause tiered storage";
+    private static final String PAUSE = "Pause tiered storage";
     private static final String DATABASE = "The database is older, or lost";
     private static final String REGION = "The region is lost, but the bucket is not";
 
@@ -72,7 +72,7 @@ class RecoveryBrokerTest {
                 restoreBackup.run();
                 site.startBroker();
             };
-            String output = site.recoverFrom(restoreWhileDown, CLOSE, DATABASE);
+            String output = site.recoverFrom(restoreWhileDown, PAUSE, DATABASE);
             assertThat(output).contains("x OUTDATED_ROWS", "segment has expired");
 
             site.loseRegion(() -> lose(catalogue));
@@ -96,7 +96,7 @@ class RecoveryBrokerTest {
             site.healFrom(goBack);
 
             // No journal has a recovery, so from now on the broker refuses the backup.
-            site.follow(CLOSE, DATABASE);
+            site.follow(PAUSE, DATABASE);
             site.work();
             Runnable goBackBeforeTheRecovery = () -> {
                 goBack.run();

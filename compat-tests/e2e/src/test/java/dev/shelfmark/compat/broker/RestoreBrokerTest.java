@@ -405,6 +405,7 @@ class RestoreBrokerTest {
                             "payments: retention.bytes=1000000 ");
             // Later runs have left the marker alone.
             assertOneMarkerInEachPartition(cluster);
+            lost.run(Step.SHOW_DELETION).exits(0);
             lost.run(Step.DELETE).exits(0);
             Awaitility.await("retention to delete " + oldest).atMost(LIMIT).until(() -> !Files.exists(oldest));
             assertThat(orders.offsets(0).start()).isZero();

@@ -64,7 +64,7 @@ class ConfigurationDocTest {
         page.append("""
 
                 A broker refuses to start with a key that is not listed on this page, and suggests the closest valid key. Keep Kafka's own
-                `remote.log.metadata.*` settings, because the default manager needs them if you roll back.
+                `remote.log.metadata.*` settings, because Kafka's own manager needs them if you roll back.
 
                 Values can come from Kafka's config providers, such as `${file:/run/secrets/db:password}`. They are read once at
                 start-up. A placeholder causes an error if the file does not define its provider (`config.providers`).

@@ -174,7 +174,7 @@ final class LifecycleTest {
         String troubles = Pages.read(Pages.ROOT.resolve("docs/guides/troubleshooting.md"));
         installation.psql("moved", block(troubles, "A table was dropped", 0));
         run("Load a backup", 0);
-        awaitClosed(1, "docs/guides/restore.md");
+        awaitClosed(1, "docs/guides/recovery.md");
     }
 
     private void restart(int id, String database) throws IOException {

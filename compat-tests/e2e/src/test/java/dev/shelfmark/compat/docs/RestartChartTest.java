@@ -91,7 +91,8 @@ final class RestartChartTest {
                 height, height));
         svg.append(format("<title>%s</title>\n<rect width='640' height='%d' fill='#ffffff'/>\n", title, height));
         svg.append(format("<text x='16' y='26' font-weight='bold'>%s</text>\n", title));
-        svg.append(bar(LEFT, 40, 18, KAFKA, "Kafka's default")).append(bar(LEFT + 160, 40, 18, SHELFMARK, "Shelfmark"));
+        svg.append(bar(LEFT, 40, 18, KAFKA, "Kafka's own manager"))
+                .append(bar(LEFT + 190, 40, 18, SHELFMARK, "Shelfmark"));
         int y = TOP;
         for (Start start : starts) {
             String history = start.deleted() == 0 ? "no history" : format("%,d deleted", start.deleted());

@@ -89,12 +89,8 @@ class TroublesTest {
             closedPort = Integer.toString(socket.getLocalPort());
         }
         Map<String, String> owner = catalogue.ownerSettings();
-        quote("No database", 3, with("jdbc.url", "jdbc:postgresql://localhost:" + closedPort + "/catalogue"), "check");
         quote("Wrong password", 3, with("jdbc.password", "guess"), "check");
-        quote("Role missing", 3, with("jdbc.user", "shelfmark"), "check");
-        quote("Database missing", 3, with("jdbc.url", catalogue.server().url("catalog")), "check");
         quote("Schema missing", 3, with("jdbc.url", catalogue.server().url(EMPTY)), "check");
-        quote("Cluster unknown", 1, owner, "state", "set", "lkc-7", "ready", "--yes", "--note", "recovered");
         hold();
     }
 

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Shelfmark and a plugin with other versions of its libraries both work, in each placement that deploy.md allows. The
+ * Shelfmark and a plugin with other versions of its libraries both work, in each placement that install.md allows. The
  * broker's class path also has files by which those libraries would load foreign classes, and the broker has system properties that are meant for the other plugin.
  */
 @Tag("long-plugin")
@@ -147,7 +147,7 @@ final class GuestTest {
                 Map.of("dynamodb.credentials.web.identity.token.file", token(), "dynamodb.credentials.role.arn", ROLE));
     }
 
-    /** For a profile the SDK creates the client of STS itself. deploy.md says what that means for the directory. */
+    /** For a profile the SDK creates the client of STS itself. install.md says what that means for the directory. */
     @ParameterizedTest
     @EnumSource(names = {"DIRECTORY_APART", "SINGLE_JAR_APART"})
     void onDynamoDbWithATokenInAProfile(Placement placement) throws IOException {
@@ -219,7 +219,7 @@ final class GuestTest {
                 directory.resolve("resources").toString()));
         if (placement.neighbour == Place.BROKERS_CLASS_PATH) {
             FileTrees.names(NEIGHBOURS).stream()
-                    // The single jar does not rename pgjdbc, so deploy.md rules out a second one on its class path.
+                    // The single jar does not rename pgjdbc, so install.md rules out a second one on its class path.
                     .filter(jar -> placement.shelfmark == Place.OWN_CLASS_PATH || !jar.startsWith("postgresql-"))
                     .forEach(jar -> entries.add(NEIGHBOURS.resolve(jar).toString()));
         }

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Compares two outages: Kafka's manager without a leader for its topic, and Shelfmark without its database. Shelfmark
- * must cause no more fetches and log lines than Kafka's manager.
+ * Compares two outages: Kafka's own manager without a leader for its topic, and Shelfmark without its database. Shelfmark
+ * must cause no more fetches and log lines than Kafka's own manager.
  */
 @Tag("long-plugin")
 class FloodTest {

@@ -168,7 +168,7 @@ public abstract class GateContract extends PluginContract {
         manager.close();
 
         CatalogueRemoteLogMetadataManager restarted = start(1, onDisk);
-        awaitPaused(restarted, "docs/guides/restore.md");
+        awaitPaused(restarted, "docs/guides/recovery.md");
 
         accept(Set.of(recovered));
         awaitReady(restarted);

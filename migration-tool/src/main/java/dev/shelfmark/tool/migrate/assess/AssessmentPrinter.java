@@ -176,7 +176,7 @@ final class AssessmentPrinter {
     private String verdictForSmallCluster() {
         String size = assessment.findings().stream().anyMatch(AssessmentPrinter::isSerious)
                 ? "The cluster's size is no reason to migrate."
-                : "Kafka's default is sufficient at this size.";
+                : "Kafka's own manager is sufficient at this size.";
         return size + " Migrate only if you want queries, audits, or the ability to restore from the bucket.";
     }
 }

@@ -10,13 +10,13 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * Estimates heap usage, disk space and cost. The constants come from docs/design/performance.md,
- * docs/guides/capacity.md and docs/guides/dynamodb.md.
+ * Estimates heap usage, disk space and cost. The constants come from docs/design/performance.md and
+ * docs/guides/dynamodb.md.
  */
 final class Estimates {
 
     private static final long DEFAULT_HEAP_PER_SEGMENT = 583;
-    private static final long SHELFMARK_HEAP_PER_SEGMENT = 81;
+    private static final long SHELFMARK_HEAP_PER_SEGMENT = 88;
 
     /** The overhead of the three objects that wrap a segment's custom metadata in Kafka's cache. */
     private static final long HEAP_PER_CUSTOM_METADATA = 48;

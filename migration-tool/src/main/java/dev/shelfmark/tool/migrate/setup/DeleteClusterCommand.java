@@ -73,7 +73,7 @@ public final class DeleteClusterCommand extends ToolCommand {
         if (!brokersAreGone && status.refusals().isCatalogueRefused()) {
             throw CommandException.refused("brokers of cluster " + clusterId
                     + " may still be running, because brokers that have refused the catalogue do not write"
-                    + " heartbeats. Follow docs/guides/restore.md, or add --brokers-are-gone");
+                    + " heartbeats. Follow docs/guides/recovery.md, or add --brokers-are-gone");
         }
         // We require a day of silence, so that maintenance or an outage is not mistaken for a cluster that is gone. If
         // the cluster is already recovering, a few minutes are enough.

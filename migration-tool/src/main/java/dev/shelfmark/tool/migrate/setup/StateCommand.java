@@ -129,7 +129,7 @@ public final class StateCommand extends ToolCommand {
             throw CommandException.store(
                     "found no catalogue in " + target().store().address()
                             + ". If 'shelfmark migrate' or 'shelfmark init' has not completed yet, run it. Otherwise,"
-                            + " check the store's settings. If the catalogue has been lost, see docs/guides/restore.md",
+                            + " check the store's settings. If the catalogue has been lost, see docs/guides/recovery.md",
                     e);
         }
     }

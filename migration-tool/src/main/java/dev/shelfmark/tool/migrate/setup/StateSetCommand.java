@@ -109,7 +109,7 @@ public final class StateSetCommand extends ToolCommand {
             if (current.condition() == CatalogueCondition.RECOVERY_UNFINISHED) {
                 throw CommandException.refused(
                         "'shelfmark repair' has not finished, so the segments that the catalogue still lacks"
-                                + " would be lost. Run the repair again (docs/guides/restore.md)");
+                                + " would be lost. Run the repair again (docs/guides/recovery.md)");
             }
             SharedTopics.requireNone(target().store().listing(), clusterId, Set.of());
             requireComplete();
@@ -178,7 +178,7 @@ public final class StateSetCommand extends ToolCommand {
                         "the catalogue has no segment for records that brokers consider to be tiered: "
                                 + Coverage.describe(gaps)
                                 + ". These records would be lost. Restore their rows with 'shelfmark repair'"
-                                + " (docs/guides/restore.md), or accept the loss with --accept-data-loss "
+                                + " (docs/guides/recovery.md), or accept the loss with --accept-data-loss "
                                 + clusterId + ". Nothing was changed");
             }
         }

@@ -19,7 +19,7 @@ public record Obstacle(Kind kind, Severity severity, String problem, String cure
         WARNING
     }
 
-    /** The kinds of obstacles. docs/reference/migration.md lists them. */
+    /** The kinds of obstacles. Their names appear in JSON. */
     public enum Kind {
         NO_READ_ACL,
         NO_WRITE_ACL,

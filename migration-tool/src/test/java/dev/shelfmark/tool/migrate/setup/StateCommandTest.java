@@ -141,7 +141,7 @@ class StateCommandTest {
         registered(ClusterState.RECOVERING);
 
         assertThat(shell.runConfigured("state").err())
-                .contains("docs/guides/restore.md")
+                .contains("docs/guides/recovery.md")
                 .hasLineCount(2);
     }
 

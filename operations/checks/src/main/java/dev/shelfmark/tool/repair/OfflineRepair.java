@@ -121,7 +121,7 @@ record OfflineRepair(
             }
             throw reason.toRefusal(
                     "The repair would have to pause tiered storage, and could not resume it afterwards: " + why.get()
-                            + ". Nothing was changed. To pause tiered storage anyway, follow docs/guides/restore.md");
+                            + ". Nothing was changed. To pause tiered storage anyway, follow docs/guides/recovery.md");
         }
     }
 

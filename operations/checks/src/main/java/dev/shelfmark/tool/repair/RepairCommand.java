@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
                     + " the bucket, verifies that they cover the leader's log, and ends the quarantine. Other"
                     + " partitions keep working in the meantime. If the whole catalogue is lost or the brokers"
                     + " refuse it, tiered storage is paused until the recovery is complete"
-                    + " (docs/guides/restore.md). In both cases, the command needs the brokers and the bucket.",
+                    + " (docs/guides/recovery.md). In both cases, the command needs the brokers and the bucket.",
             "Needs the owner's privileges. If the command is interrupted, run it again. The exit"
                     + " code is 1 if something needs your decision, if records still cannot be read, or if"
                     + " something could not be examined."

@@ -92,7 +92,7 @@ record RepairPlanner(
         boolean lacksBucket = checker.bucketIndex() == null && !policy.permits(Permission.SKIP_BUCKET);
         if (lacksBrokers || lacksBucket) {
             throw reason.toRefusal(
-                    "A recovery needs --bootstrap-server and --bucket, or both in the configuration file (docs/guides/restore.md). Nothing was changed");
+                    "A recovery needs --bootstrap-server and --bucket, or both in the configuration file (docs/guides/recovery.md). Nothing was changed");
         }
         if (brokers != null) {
             SharedTopics.requireNone(

@@ -442,7 +442,7 @@ final class CleanCommandTest extends TieredCluster {
         return topic;
     }
 
-    /** Kafka's manager has forgotten the segment, and a new leader has moved the log start offset past it. */
+    /** Kafka's own manager has forgotten the segment, and a new leader has moved the log start offset past it. */
     @ParameterizedTest
     @ValueSource(strings = {"retention.ms=-1", "retention.ms=315360000000", "retention.bytes=1000000"})
     void objectsThatRetentionWouldHaveKeptAreDeletedOnlyIfNamed(String setting) {
@@ -474,7 +474,7 @@ final class CleanCommandTest extends TieredCluster {
         assertThat(List.of(orphan, later)).filteredOn(this::exists).containsExactly(later);
     }
 
-    /** Tiering was turned off and on again, and Kafka's manager has forgotten the new upload of the first segment. */
+    /** Tiering was turned off and on again, and Kafka's own manager has forgotten the new upload of the first segment. */
     @Test
     void aDeletionSaysNothingAboutObjectsThatWereWrittenAfterIt() {
         retain("retention.ms=-1");

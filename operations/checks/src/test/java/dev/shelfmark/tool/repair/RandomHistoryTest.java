@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Rebuilds the catalogue of a random history from the bucket alone, and compares the result with the original rows.
  *
- * <p>As docs/reference/restore.md explains, the bucket cannot tell everything. If all objects of a segment exist, the
+ * <p>As docs/guides/recovery.md explains, the bucket cannot tell everything. If all objects of a segment exist, the
  * segment comes back as finished, even if its upload was never reported or its deletion had begun.
  */
 @Tag("integration")

@@ -1,4 +1,4 @@
-/** Real brokers with Kafka's own metadata manager. */
+/** Real brokers with Kafka's own manager. */
 @NullMarked
 package dev.shelfmark.compat.broker.topicbased;
 

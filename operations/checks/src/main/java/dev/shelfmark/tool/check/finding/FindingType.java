@@ -79,7 +79,7 @@ public enum FindingType {
                     + " ahead or keep starting over. If the gap is at either end of the tiered log, Kafka may"
                     + " drop those offsets permanently at the next leader change.",
             "Run 'shelfmark check' with --bucket to look for the objects. If they exist, follow"
-                    + " docs/guides/restore.md. If they are gone, the command shows how to move"
+                    + " docs/guides/recovery.md. If they are gone, the command shows how to move"
                     + " consumers past the gap."),
     UNREADABLE_TOPIC(
             "A leader fails to read one of a topic's tiered records, so consumers that reach this record get"
@@ -145,7 +145,7 @@ public enum FindingType {
             "Delete the objects to stop paying for them."),
     POSSIBLE_LAST_COPY(
             "Some objects have no live row, but they hold records that no other segment has, and that retention would have"
-                    + " kept. For example, Kafka's manager may have forgotten their segments.",
+                    + " kept. For example, Kafka's own manager may have forgotten their segments.",
             "Keep the objects, and follow docs/guides/repair.md#read-objects-that-have-no-row to get the records back."
                     + " Cleaning destroys the records for good, so do that only if nobody needs them."),
     UNDELETED_SEGMENT(

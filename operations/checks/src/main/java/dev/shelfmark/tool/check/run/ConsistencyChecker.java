@@ -270,7 +270,7 @@ public final class ConsistencyChecker {
             String reason = "the rows of cluster " + sources.clusterId()
                     + " were not examined, because Kafka's metadata topic is its source of truth. 'shelfmark"
                     + " migrate' compares the rows with that topic. If the catalogue was lost, follow"
-                    + " docs/guides/restore.md";
+                    + " docs/guides/recovery.md";
             return new CheckSummary(0, 0, Set.of(new CheckSummary.Omission(CheckSummary.Unexamined.COVERAGE, reason)));
         }
         found.accept(ofCluster);

@@ -18,7 +18,7 @@ import java.util.function.ToLongFunction;
 
 /**
  * Keeps Kafka's own manager from using the metadata topic while the catalogue is the source of truth. The cutover
- * marker is one plain-text record in each partition. Kafka's manager cannot parse it and never becomes ready, so a
+ * marker is one plain-text record in each partition. Kafka's own manager cannot parse it and never becomes ready, so a
  * broker that starts with its old settings cannot serve reads or delete data on the basis of outdated metadata.
  */
 public final class CutoverMarker {
@@ -30,8 +30,8 @@ public final class CutoverMarker {
 
     private static final String TEXT = MARK
             + "the metadata of this cluster's tiered segments has moved to a Shelfmark catalogue, and this topic is out"
-            + " of date. This record stops Kafka's own metadata manager on purpose. Do not delete it or the topic:"
-            + " brokers would delete tiered data. Start the broker with the Shelfmark plugin. To return to Kafka's"
+            + " of date. This record stops Kafka's own manager on purpose. Do not delete it or the topic:"
+            + " brokers would delete tiered data. Start the broker with the Shelfmark plugin. To return to Kafka's own"
             + " manager, run 'shelfmark rollback'.";
 
     /** The message that tells the operator that the cutover marker is in place. */

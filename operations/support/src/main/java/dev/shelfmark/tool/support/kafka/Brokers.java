@@ -33,7 +33,7 @@ public interface Brokers extends AutoCloseable {
     /** Returns the id of the cluster that the brokers form. */
     String clusterId();
 
-    /** The topic of Kafka's default metadata manager; empty only if the brokers say that it does not exist. */
+    /** The topic of Kafka's own manager; empty only if the brokers say that it does not exist. */
     Optional<MetadataTopic> metadataTopic();
 
     /** All topics that this login may see, by id. */
@@ -201,7 +201,7 @@ public interface Brokers extends AutoCloseable {
     void deleteBefore(Map<Integer, Long> offsets);
 
     /**
-     * Creates the metadata topic as Kafka's default manager would: not tiered, not compacted, with unlimited retention.
+     * Creates the metadata topic as Kafka's own manager would: not tiered, not compacted, with unlimited retention.
      * Does nothing if it exists.
      */
     void createMetadataTopic(int partitions, short replicationFactor);

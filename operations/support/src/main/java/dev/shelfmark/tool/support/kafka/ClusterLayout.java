@@ -52,7 +52,7 @@ public record ClusterLayout(
      */
     public record Partition(int number, @Nullable Integer leader, List<Integer> replicas, int inSync) {}
 
-    /** Returns the topic of Kafka's own metadata manager, if this login sees it. */
+    /** Returns the topic of Kafka's own manager, if this login sees it. */
     public Optional<Topic> metadataTopic() {
         return topics.stream()
                 .filter(topic -> topic.name().equals(MetadataTopic.NAME))

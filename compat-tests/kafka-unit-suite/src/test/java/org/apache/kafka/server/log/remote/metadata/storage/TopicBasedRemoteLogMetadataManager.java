@@ -16,9 +16,9 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate
 import org.apache.kafka.server.log.remote.storage.RemotePartitionDeleteMetadata;
 
 /**
- * The plugin under the name of Kafka's manager, which it precedes on the class path.
+ * The plugin under the name of Kafka's own manager, which it precedes on the class path.
  *
- * <p>All answers come from the plugin. Writes are also passed to the store of Kafka's manager, because the tests verify
+ * <p>All answers come from the plugin. Writes are also passed to the store of Kafka's own manager, because the tests verify
  * calls on a spy of it.
  */
 public final class TopicBasedRemoteLogMetadataManager extends CatalogueRemoteLogMetadataManager {
@@ -36,7 +36,7 @@ public final class TopicBasedRemoteLogMetadataManager extends CatalogueRemoteLog
     }
 
     /**
-     * Gives each manager its own cluster, because some tests share a partition id. Ignores a second call, as Kafka's
+     * Gives each manager its own cluster, because some tests share a partition id. Ignores a second call, as Kafka's own
      * manager does.
      */
     @Override

@@ -14,7 +14,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
 
 /**
- * Kafka's own cache, fed as Kafka's manager feeds it, plus the history that is needed to judge differences. It calls
+ * Kafka's own cache, fed as Kafka's own manager feeds it, plus the history that is needed to judge differences. It calls
  * package-private methods, so it must have the same class loader as Kafka's classes.
  */
 public final class KafkaOracle extends RemoteLogMetadataCache {
@@ -46,7 +46,7 @@ public final class KafkaOracle extends RemoteLogMetadataCache {
         return true;
     }
 
-    /** Applies an update. Like Kafka's manager, ignores one of an unknown segment. */
+    /** Applies an update. Like Kafka's own manager, ignores one of an unknown segment. */
     public void update(RemoteLogSegmentMetadataUpdate update) {
         step++;
         RemoteLogSegmentId id = update.remoteLogSegmentId();
@@ -55,7 +55,7 @@ public final class KafkaOracle extends RemoteLogMetadataCache {
             updateRemoteLogSegmentMetadata(update);
             refresh();
         } catch (RemoteResourceNotFoundException e) {
-            // Kafka's manager logs it and reports success; nothing has changed.
+            // Kafka's own manager logs it and reports success; nothing has changed.
             return;
         }
         RemoteLogSegmentMetadata after = segments().get(id);
