@@ -86,7 +86,7 @@ public abstract class GateContract extends PluginContract {
         manager.onPartitionLeadershipChanges(Set.of(orders), Set.of());
         copy(manager, started(orders, 0, 9));
         setState(harness(), cluster, ClusterState.RECOVERING, 3);
-        awaitPaused(manager, "restor");
+        awaitPaused(manager, "recover");
         setState(harness(), cluster, ClusterState.READY, 4);
         awaitReady(manager);
         assertThat(manager.remoteLogSegmentMetadata(orders, 0, 5)).isPresent();
