@@ -27,7 +27,7 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
  * coordination#<cluster id>            REGISTRATION#<broker id> BrokerRegistration
  * registry#<cluster id>                <topic id>-0000000007    one per partition, so that listings need no scan
  * import#<cluster id>                  CLAIM                    who holds the import lock, and until when
- * import#<cluster id>                  POSITION#<source>        how far a source was imported
+ * import#<cluster id>                  IMPORT_POSITION#<source> how far a source was imported
  * import#<cluster id>                  PROGRESS#<source>#...    a partition's progress beyond the position
  * partition#<cluster id>/<topic id>-7  #SUMMARY                 PartitionSummary and the last commit's extent
  * partition#<cluster id>/<topic id>-7  HIGHEST#<epoch / 64>     highest offsets of 64 epochs, an attribute each
@@ -85,7 +85,7 @@ public final class ItemKeys {
 
     public static final String CLUSTERS = "clusters";
     public static final String CLAIM = "CLAIM";
-    public static final String IMPORT_POSITION_PREFIX = "POSITION#";
+    public static final String IMPORT_POSITION_PREFIX = "IMPORT_POSITION#";
     /** The {@code #} makes the summary sort before all other items of its partition, so a query reads it first. */
     public static final String SUMMARY = "#SUMMARY";
 

@@ -28,7 +28,7 @@ import java.util.function.Consumer;
  * therefore cannot delete its successor's progress.
  *
  * <pre>
- * pk  "import#lkc-1"   sk  "POSITION#3"
+ * pk  "import#lkc-1"   sk  "IMPORT_POSITION#3"
  *     sourceId, nextOffset 5000
  * pk  "import#lkc-1"   sk  "PROGRESS#3#0000000000000005000#AAAAAAAAAAAAAAAAAAAAAQ-0000000007"
  *     nextOffset 5017

@@ -56,7 +56,7 @@ public final class RollbackCommand extends ToolCommand {
                 run.readKafkaResource()
                         .map(KafkaResource::metadataPartitions)
                         .or(() -> ExpectedPartitions.of(kafka))
-                        .ifPresent(this::metadataTopicPartitionsWith);
+                        .ifPresent(this::useExpectedPartitions);
             }
             if (options.check) {
                 exitWith(CheckResult.print(Preflight.check(run, Goal.ROLLBACK), run, out()));
@@ -83,7 +83,7 @@ public final class RollbackCommand extends ToolCommand {
      * Sets the number of partitions for the new topic to what the brokers expect. If {@code --metadata-topic-partitions} gives a
      * different number, we refuse it now, because the brokers would only complain once the topic exists.
      */
-    private void metadataTopicPartitionsWith(int expected) {
+    private void useExpectedPartitions(int expected) {
         if (options.metadataTopicPartitions != null && options.metadataTopicPartitions != expected) {
             throw CommandException.usage(
                     "--metadata-topic-partitions is " + options.metadataTopicPartitions + ", but the brokers expect "

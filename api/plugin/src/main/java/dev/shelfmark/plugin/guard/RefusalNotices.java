@@ -34,7 +34,7 @@ final class RefusalNotices {
         if (last != null
                 && last.process().equals(broker.process())
                 && last.refusal().kind() == Refusal.Kind.FOREIGN_PROCESS) {
-            // The real broker has marked this notice as a stranger's, and renewing it must not undo that.
+            // The real broker has marked this notice as a foreign process's, and renewing it must not undo that.
             notice = notice.asOfUnregisteredProcess();
         }
         if (last == null || isDue(last, notice, now.at())) {
@@ -52,7 +52,7 @@ final class RefusalNotices {
 
     /**
      * Called while this process is the registered, working broker. Withdraws this process's notice, if there is one. If
-     * another process's notice blames the catalogue, marks that notice as a stranger's, so that it does not make the
+     * another process's notice blames the catalogue, marks that notice as a foreign process's, so that it does not make the
      * command pause the whole cluster.
      */
     void onAdmitted() {

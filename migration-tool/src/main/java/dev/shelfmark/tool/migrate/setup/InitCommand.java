@@ -254,7 +254,7 @@ public final class InitCommand extends ToolCommand {
             if (!cluster.id().equals(acceptDataLoss)) {
                 throw CommandException.refused(notNew + cluster.objection()
                         + ". With an empty catalogue, brokers would permanently raise their log start offsets and"
-                        + " delete segments within seconds. Import the metadata with 'shelfmark migrate', restore a"
+                        + " delete segments within seconds. Import the metadata with 'shelfmark migrate', recover a"
                         + " lost catalogue with 'shelfmark repair', or accept the loss with --accept-data-loss "
                         + cluster.id() + ". Nothing was changed");
             }

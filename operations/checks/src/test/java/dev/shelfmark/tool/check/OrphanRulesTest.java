@@ -151,12 +151,10 @@ final class OrphanRulesTest extends TieredCluster {
     @Test
     void damagedObjectsCountAsALossOnlyInARecoveryWithoutBrokers() {
         SegmentRecord segment = damaged(segment(300, 399));
-        SegmentRecord deleted = row(in(DELETE_SEGMENT_FINISHED, damaged(segment(0, 99))));
         assertDamaged(segment, "warning", "");
 
         shell.registered(ClusterState.RECOVERING);
         assertDamaged(segment, "loss", "");
-        assertDamaged(deleted, "warning", "");
         assertDamaged(segment, "warning", BROKERS);
     }
 

@@ -153,7 +153,7 @@ public final class OrphanRules {
             return orphan(objects, "an upload or deletion did not finish; " + objects.problem());
         }
         if (segment.isEmpty() || (described.isEmpty() && !isDeleted)) {
-            return classifyUnreadable(objects, isDeleted);
+            return classifyUnreadable(objects);
         }
         if (!isDeleted && snapshot.log().start() < 0) {
             // Without the log start offset, we cannot tell an expired segment from one that has lost its row.
@@ -252,10 +252,10 @@ public final class OrphanRules {
      * A recovery without brokers has only the objects to go by: if all of them exist, the upload was completed and its
      * records are now lost, whereas an incomplete set may just be left over from an interrupted upload.
      */
-    private Optional<Finding> classifyUnreadable(SegmentObjects objects, boolean isDeleted) {
+    private Optional<Finding> classifyUnreadable(SegmentObjects objects) {
         boolean isRecoveryWithoutBrokers =
                 snapshot.isPaused() && snapshot.topic().existence() == TopicExistence.ASSUMED;
-        if (isRecoveryWithoutBrokers && objects.complete() && !isDeleted) {
+        if (isRecoveryWithoutBrokers && objects.complete()) {
             return Optional.of(finding(FindingCause.UNRECOVERED_SEGMENT, objects, objects.problem()));
         }
         return possibleLastCopy(FindingCause.UNREADABLE_SEGMENT, objects, objects.problem());

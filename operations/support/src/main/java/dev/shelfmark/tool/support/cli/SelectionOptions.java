@@ -63,7 +63,7 @@ public final class SelectionOptions {
             return PacedListing.of(listing, rowsPerSecond);
         }
         // If every cluster is paused, read at full speed: no broker is using the store, and all are waiting for us.
-        boolean closed = listing.clusters().stream().allMatch(cluster -> cluster.state() == ClusterState.RECOVERING);
-        return closed ? listing : store.pacedListing();
+        boolean isPaused = listing.clusters().stream().allMatch(cluster -> cluster.state() == ClusterState.RECOVERING);
+        return isPaused ? listing : store.pacedListing();
     }
 }
