@@ -299,6 +299,7 @@ final class Journal {
     synchronized void expire(Predicate<PartitionKey> isUnassigned) {
         long now = clock.millis();
         long bytesBefore = bytes;
+        int partitionsBefore = partitions.size();
         partitions.forEach((key, partition) -> {
             long expiredBefore = partition.confirmedAtMs - HORIZON.toMillis();
             boolean isLongGone =
@@ -312,7 +313,10 @@ final class Journal {
         });
         if (expiredAtMs == 0 && bytes < bytesBefore) {
             expiredAtMs = now;
-        } else if (expiredAtMs != 0 && now - expiredAtMs >= EXPIRED_IN_FILE.toMillis()) {
+        }
+        boolean hasOverdueLines = expiredAtMs != 0 && now - expiredAtMs >= EXPIRED_IN_FILE.toMillis();
+        // A forgotten partition leaves the file at once, or a restart would bring back its highest recorded offset.
+        if (hasOverdueLines || partitions.size() < partitionsBefore) {
             expiredAtMs = 0;
             file.rewrite();
         }

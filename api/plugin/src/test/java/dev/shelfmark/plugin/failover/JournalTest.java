@@ -330,6 +330,17 @@ class JournalTest {
     }
 
     @Test
+    void aPartitionThatWasForgottenStaysForgottenAfterARestart() throws IOException {
+        Journal journal = start();
+        journal.append(ORDERS, upload(90));
+        journal.onStopped(ORDERS);
+        now = now.plus(Duration.ofDays(31));
+        journal.expire(key -> true);
+
+        assertThat(offsetsAfterStart(4, 49)).isEqualTo(Map.of(4, 49L));
+    }
+
+    @Test
     void kafkasFilesRaiseTheWatermarkOfAMissingOrOutdatedJournal() throws IOException {
         assertThat(offsetsAfterStart(-1, -1)).isEmpty();
         assertThat(offsetsAfterStart(4, 9)).isEqualTo(Map.of(4, 9L));
