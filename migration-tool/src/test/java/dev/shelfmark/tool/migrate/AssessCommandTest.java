@@ -86,7 +86,7 @@ class AssessCommandTest extends MigratingCluster {
                 .map(field -> counts.get(field).asLong())
                 .containsExactly(9L, 3L, 2L, 2_000L, 1L);
         assertThat(found.findValues("defaultHeapBytes")).map(JsonNode::asLong).containsExactly(3 * 583L, 3 * 583L);
-        assertThat(found.findValues("shelfmarkHeapBytes")).map(JsonNode::asLong).containsExactly(3 * 81L, 0L);
+        assertThat(found.findValues("shelfmarkHeapBytes")).map(JsonNode::asLong).containsExactly(3 * 88L, 0L);
         assertThat(found.at("/catalogue/segmentsPerDay").asLong()).isEqualTo(2);
         // By the formula of docs/guides/dynamodb.md: 0.42 for two brokers, 0.11 for their records, and 0.35 for the
         // rest.

@@ -260,7 +260,7 @@ public final class ClusterWatch implements AutoCloseable {
             databaseCheck.publishRecord(admitted);
         } catch (StoreException e) {
             // The next poll tries again. This poll succeeded regardless, so its callers must not get an error.
-            LOG.debug("Cluster {}: this broker's record cannot be recorded yet", clusterId, e);
+            LOG.debug("Cluster {}: this broker's record cannot be written yet", clusterId, e);
         }
     }
 

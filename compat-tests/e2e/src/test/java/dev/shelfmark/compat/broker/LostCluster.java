@@ -25,6 +25,7 @@ final class LostCluster {
         WRITE,
         COPY,
         FINISH,
+        SHOW_EXPIRY,
         RETENTION,
         SHOW_DELETION,
         DELETE

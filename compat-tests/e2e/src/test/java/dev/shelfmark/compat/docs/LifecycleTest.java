@@ -145,7 +145,7 @@ final class LifecycleTest {
         run("Move the catalogue", 0);
         SOON.until(() -> server.number(
                         "kafka",
-                        "select count(*) from shelfmark.broker_heartbeat where acknowledged_state = 'restoring'")
+                        "select count(*) from shelfmark.broker_heartbeat where acknowledged_state = 'recovering'")
                 == 2);
         run("Back up the catalogue", 0);
         run("Load a backup", 0);

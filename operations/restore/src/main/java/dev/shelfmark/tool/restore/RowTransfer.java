@@ -98,7 +98,7 @@ final class RowTransfer {
         if (lost.state() != ClusterState.READY && !isRecovered) {
             throw CommandException.refused("cluster " + lost.clusterId() + " is " + StateMeaning.name(lost.state())
                     + ", so its catalogue may lack segments. First run 'shelfmark repair' with --bucket until"
-                    + " it succeeds (docs/guides/recovery.md)");
+                    + " it succeeds (docs/guides/restore.md)");
         }
         ClusterStatus status = ClusterStatus.read(administration, lost.clusterId(), context.now());
         List<Problem> refusals = status.refusals().problemsOfCatalogue();
@@ -117,7 +117,7 @@ final class RowTransfer {
         if (why.isPresent()) {
             throw CommandException.refused(why.get().text() + ". The catalogue of cluster " + status.clusterId()
                     + " may therefore lack segments. First set the cluster to recovering, and run 'shelfmark"
-                    + " repair' with --bucket until it succeeds (docs/guides/recovery.md)");
+                    + " repair' with --bucket until it succeeds (docs/guides/restore.md)");
         }
     }
 

@@ -79,7 +79,7 @@ public enum FindingType {
                     + " ahead or keep starting over. If the gap is at either end of the tiered log, Kafka may"
                     + " drop those offsets permanently at the next leader change.",
             "Run 'shelfmark check' with --bucket to look for the objects. If they exist, follow"
-                    + " docs/guides/recovery.md. If they are gone, the command shows how to move"
+                    + " docs/guides/repair.md. If they are gone, the command shows how to move"
                     + " consumers past the gap."),
     UNREADABLE_TOPIC(
             "A leader fails to read one of a topic's tiered records, so consumers that reach this record get"
