@@ -28,7 +28,7 @@ import java.util.TreeSet;
  *
  * @param catalogueId the catalogue's id
  * @param replaced the ids of the catalogues that this one replaced
- * @param source the source of truth: {@code catalogue}, {@code topic} or {@code neither}
+ * @param source the source of truth: "catalogue", "topic" or "neither"
  * @param revision the revision of the cluster's record
  * @param address where the catalogue was, from {@link dev.shelfmark.store.CatalogueStore#address}
  * @param counter this broker's counter, which rises as the broker commits; used to detect an older copy of its disks
