@@ -6,7 +6,6 @@ import dev.shelfmark.compat.broker.ShelfmarkCommand;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -84,11 +83,6 @@ class TroublesTest {
 
     @Test
     void quotesMatchTheCommandsOutput() throws IOException {
-        String closedPort;
-        try (ServerSocket socket = new ServerSocket(0)) {
-            closedPort = Integer.toString(socket.getLocalPort());
-        }
-        Map<String, String> owner = catalogue.ownerSettings();
         quote("Wrong password", 3, with("jdbc.password", "guess"), "check");
         quote("Schema missing", 3, with("jdbc.url", catalogue.server().url(EMPTY)), "check");
         hold();
