@@ -20,7 +20,7 @@ rules:
     type: COUNTER
   # Partitions that the broker leads
   - pattern: "dev.shelfmark<type=partitions, broker=(.+), key=(.+)><>RemoteBytes"
-    name: shelfmark_topic_remote_bytes
+    name: shelfmark_leader_remote_size_bytes
     type: GAUGE
     labels: {broker: "$1", topic: "$2"}
   - pattern: "dev.shelfmark<type=partitions, broker=(.+), key=(.+)-([0-9]+)><>UploadPendingSeconds"

@@ -87,7 +87,7 @@ CREATE TABLE shelfmark.broker_heartbeat (
     lease_ms bigint NOT NULL,
     written_at timestamp with time zone NOT NULL,
     waiting_for text NOT NULL,
-    topic_manager text DEFAULT 'not_reported'::text NOT NULL,
+    topic_manager text NOT NULL,
     CONSTRAINT broker_heartbeat_check CHECK (((acknowledged_state IS NULL) = (acknowledged_revision = 0)))
 )
 WITH (fillfactor='50', autovacuum_vacuum_scale_factor='0', autovacuum_vacuum_threshold='1000', autovacuum_analyze_scale_factor='0', autovacuum_analyze_threshold='1000');
@@ -373,42 +373,42 @@ CREATE VIEW shelfmark_audit.topics AS
     max(changed_at) AS changed_at
    FROM shelfmark_audit.partitions
   GROUP BY cluster_id, topic, topic_id;
-INSERT INTO shelfmark.broker_coordination VALUES ('released', 1, 1, 'BB2KTNa5RvGkfVUWEaZmNA', 1, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, 0, 0, 'stopped', '', 'Z6XZpm_jR3CgBdx3760e-Q', '', NULL, NULL, NULL, NULL, NULL, NULL);
-INSERT INTO shelfmark.broker_heartbeat VALUES ('released', 1, '19372@vm/74c80b63-f25f-433c-99e0-43248d84cc84', 1, 'catalogue', '0.8.0', 'ready', 1, 300500, '2026-12-31 05:19:36.921881+05:45', '', 'not_reported');
-INSERT INTO shelfmark.catalogue_id VALUES ('released', 'BB2KTNa5RvGkfVUWEaZmNA', '', 0, NULL, NULL, NULL, NULL, NULL);
-INSERT INTO shelfmark.cluster VALUES ('released', 'ready', 1, '2026-12-31 05:19:36.315926+05:45', 'test', 'a new cluster', 'registered_as_new');
-INSERT INTO shelfmark.epoch_highest_offset VALUES (1798673677111129208, 0, 49, 2);
-INSERT INTO shelfmark.epoch_highest_offset VALUES (1798673677111129208, 1, 149, 4);
-INSERT INTO shelfmark.epoch_highest_offset VALUES (1798673677111129208, 2, 249, 6);
-INSERT INTO shelfmark.epoch_highest_offset VALUES (1798673677111129208, 3, 349, 8);
-INSERT INTO shelfmark.epoch_highest_offset VALUES (1798673677111129208, 4, 399, 8);
-INSERT INTO shelfmark.epoch_highest_offset VALUES (1798673677287432567, 0, 49, 2);
-INSERT INTO shelfmark.epoch_highest_offset VALUES (1798673677287432567, 1, 99, 2);
-INSERT INTO shelfmark.schema_history VALUES (0, NULL, '<< Flyway Schema Creation >>', 'SCHEMA', '"shelfmark"', NULL, 'owner', '2026-12-31 13:19:35.877577', 0, true);
-INSERT INTO shelfmark.schema_history VALUES (1, '6', 'catalogue', 'SQL', 'V6__catalogue.sql', 1049056690, 'owner', '2026-12-31 13:19:35.997646', 102, true);
-INSERT INTO shelfmark.schema_history VALUES (2, NULL, 'audit views', 'SQL', 'R__audit_views.sql', -1441437594, 'owner', '2026-12-31 13:19:35.997646', 47, true);
-INSERT INTO shelfmark.segment VALUES (1798673677111129208, 'ffffffff-ffff-ffff-0000-000000000002', 200, 299, 1700000000002, 1800000000001, 6, 6, 1026, 1, 1, true, '{2,3}', '{200,250}', '\x00ff', NULL, NULL);
-INSERT INTO shelfmark.segment VALUES (1798673677111129208, 'ffffffff-ffff-ffff-0000-000000000003', 300, 399, 1700000000003, 1800000000001, 8, 8, 1027, 1, 1, false, '{3,4}', '{300,350}', '\x00ff', NULL, NULL);
-INSERT INTO shelfmark.segment VALUES (1798673677111129208, 'ffffffff-ffff-ffff-0000-000000000000', 0, 99, 1700000000000, 1800000000003, 10, 2, 1024, 1, 3, true, '{0,1}', '{0,50}', '\x00ff', '2026-12-31 05:19:37.255313+05:45', 'released');
-INSERT INTO shelfmark.segment VALUES (1798673677111129208, 'ffffffff-ffff-ffff-0000-000000000001', 100, 199, 1700000000001, 1800000000002, 11, 4, 1025, 1, 2, false, '{1,2}', '{100,150}', '\x00ff', NULL, NULL);
-INSERT INTO shelfmark.segment VALUES (1798673677111129208, 'ffffffff-ffff-ffff-0000-000000000004', 400, 499, 1700000000004, 1800000000000, 12, 0, 1028, 1, 0, true, '{4,5}', '{400,450}', NULL, NULL, NULL);
-INSERT INTO shelfmark.segment VALUES (1798673677287432567, 'ffffffff-ffff-ffff-0000-000000000000', 0, 99, 1700000000000, 1800000000001, 2, 2, 1024, 1, 1, true, '{0,1}', '{0,50}', '\x00ff', NULL, NULL);
-INSERT INTO shelfmark.state_change VALUES (1798673677111129208, 1, '2026-12-31 05:19:37.102311+05:45', '2027-01-07 05:19:37.102311+05:45', 1800000000000, 'ffffffff-ffff-ffff-0000-000000000000', 1, NULL, 0, NULL);
-INSERT INTO shelfmark.state_change VALUES (1798673677111129208, 2, '2026-12-31 05:19:37.158567+05:45', '2027-01-07 05:19:37.158567+05:45', 1800000000001, 'ffffffff-ffff-ffff-0000-000000000000', 1, 0, 1, NULL);
-INSERT INTO shelfmark.state_change VALUES (1798673677111129208, 3, '2026-12-31 05:19:37.185532+05:45', '2027-01-07 05:19:37.185532+05:45', 1800000000000, 'ffffffff-ffff-ffff-0000-000000000001', 1, NULL, 0, NULL);
-INSERT INTO shelfmark.state_change VALUES (1798673677111129208, 4, '2026-12-31 05:19:37.195813+05:45', '2027-01-07 05:19:37.195813+05:45', 1800000000001, 'ffffffff-ffff-ffff-0000-000000000001', 1, 0, 1, NULL);
-INSERT INTO shelfmark.state_change VALUES (1798673677111129208, 5, '2026-12-31 05:19:37.208748+05:45', '2027-01-07 05:19:37.208748+05:45', 1800000000000, 'ffffffff-ffff-ffff-0000-000000000002', 1, NULL, 0, NULL);
-INSERT INTO shelfmark.state_change VALUES (1798673677111129208, 6, '2026-12-31 05:19:37.215886+05:45', '2027-01-07 05:19:37.215886+05:45', 1800000000001, 'ffffffff-ffff-ffff-0000-000000000002', 1, 0, 1, NULL);
-INSERT INTO shelfmark.state_change VALUES (1798673677111129208, 7, '2026-12-31 05:19:37.223503+05:45', '2027-01-07 05:19:37.223503+05:45', 1800000000000, 'ffffffff-ffff-ffff-0000-000000000003', 1, NULL, 0, NULL);
-INSERT INTO shelfmark.state_change VALUES (1798673677111129208, 8, '2026-12-31 05:19:37.230343+05:45', '2027-01-07 05:19:37.230343+05:45', 1800000000001, 'ffffffff-ffff-ffff-0000-000000000003', 1, 0, 1, NULL);
-INSERT INTO shelfmark.state_change VALUES (1798673677111129208, 9, '2026-12-31 05:19:37.245282+05:45', '2027-01-07 05:19:37.245282+05:45', 1800000000002, 'ffffffff-ffff-ffff-0000-000000000000', 1, 1, 2, 'TOPIC_DELETION');
-INSERT INTO shelfmark.state_change VALUES (1798673677111129208, 10, '2026-12-31 05:19:37.255313+05:45', '2027-01-07 05:19:37.255313+05:45', 1800000000003, 'ffffffff-ffff-ffff-0000-000000000000', 1, 2, 3, 'TOPIC_DELETION');
-INSERT INTO shelfmark.state_change VALUES (1798673677111129208, 11, '2026-12-31 05:19:37.26644+05:45', '2027-01-07 05:19:37.26644+05:45', 1800000000002, 'ffffffff-ffff-ffff-0000-000000000001', 1, 1, 2, 'TOPIC_DELETION');
-INSERT INTO shelfmark.state_change VALUES (1798673677111129208, 12, '2026-12-31 05:19:37.27422+05:45', '2027-01-07 05:19:37.27422+05:45', 1800000000000, 'ffffffff-ffff-ffff-0000-000000000004', 1, NULL, 0, NULL);
-INSERT INTO shelfmark.state_change VALUES (1798673677287432567, 1, '2026-12-31 05:19:37.285253+05:45', '2027-01-07 05:19:37.285253+05:45', 1800000000000, 'ffffffff-ffff-ffff-0000-000000000000', 1, NULL, 0, NULL);
-INSERT INTO shelfmark.state_change VALUES (1798673677287432567, 2, '2026-12-31 05:19:37.296954+05:45', '2027-01-07 05:19:37.296954+05:45', 1800000000001, 'ffffffff-ffff-ffff-0000-000000000000', 1, 0, 1, NULL);
-INSERT INTO shelfmark.topic_partition VALUES (1798673677111129208, 'released', 'ffffffff-ffff-fff9-0000-000000000007', 3, 'orders', 12, 4, 99, NULL, 3841818161314293361);
-INSERT INTO shelfmark.topic_partition VALUES (1798673677287432567, 'released', '00000000-0000-0008-ffff-fffffffffff8', 0, 'lost', 2, 1, 99, NULL, 3909415988689152481);
+INSERT INTO shelfmark.broker_coordination VALUES ('released', 1, 1, 'UacIm_VvTMa8ZPGawzFCAg', 1, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL, 0, 0, 'stopped', '', 'TGEuJp3DT96VWwTF0ezc0g', '', NULL, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO shelfmark.broker_heartbeat VALUES ('released', 1, '2586@vm/fb5ce294-acc7-4c98-98a4-d64088493bd2', 1, 'catalogue', '0.8.0', 'ready', 1, 300500, '2026-12-31 06:15:17.786946+05:45', '', 'not_reported');
+INSERT INTO shelfmark.catalogue_id VALUES ('released', 'UacIm_VvTMa8ZPGawzFCAg', '', 0, NULL, NULL, NULL, NULL, NULL);
+INSERT INTO shelfmark.cluster VALUES ('released', 'ready', 1, '2026-12-31 06:15:17.563763+05:45', 'test', 'a new cluster', 'registered_as_new');
+INSERT INTO shelfmark.epoch_highest_offset VALUES (1798677017850998074, 0, 49, 2);
+INSERT INTO shelfmark.epoch_highest_offset VALUES (1798677017850998074, 1, 149, 4);
+INSERT INTO shelfmark.epoch_highest_offset VALUES (1798677017850998074, 2, 249, 6);
+INSERT INTO shelfmark.epoch_highest_offset VALUES (1798677017850998074, 3, 349, 8);
+INSERT INTO shelfmark.epoch_highest_offset VALUES (1798677017850998074, 4, 399, 8);
+INSERT INTO shelfmark.epoch_highest_offset VALUES (1798677017933926294, 0, 49, 2);
+INSERT INTO shelfmark.epoch_highest_offset VALUES (1798677017933926294, 1, 99, 2);
+INSERT INTO shelfmark.schema_history VALUES (0, NULL, '<< Flyway Schema Creation >>', 'SCHEMA', '"shelfmark"', NULL, 'owner', '2026-12-31 14:15:17.413634', 0, true);
+INSERT INTO shelfmark.schema_history VALUES (1, '6', 'catalogue', 'SQL', 'V6__catalogue.sql', -1022664136, 'owner', '2026-12-31 14:15:17.455589', 34, true);
+INSERT INTO shelfmark.schema_history VALUES (2, NULL, 'audit views', 'SQL', 'R__audit_views.sql', -1441437594, 'owner', '2026-12-31 14:15:17.455589', 14, true);
+INSERT INTO shelfmark.segment VALUES (1798677017850998074, 'ffffffff-ffff-ffff-0000-000000000002', 200, 299, 1700000000002, 1800000000001, 6, 6, 1026, 1, 1, true, '{2,3}', '{200,250}', '\x00ff', NULL, NULL);
+INSERT INTO shelfmark.segment VALUES (1798677017850998074, 'ffffffff-ffff-ffff-0000-000000000003', 300, 399, 1700000000003, 1800000000001, 8, 8, 1027, 1, 1, false, '{3,4}', '{300,350}', '\x00ff', NULL, NULL);
+INSERT INTO shelfmark.segment VALUES (1798677017850998074, 'ffffffff-ffff-ffff-0000-000000000000', 0, 99, 1700000000000, 1800000000003, 10, 2, 1024, 1, 3, true, '{0,1}', '{0,50}', '\x00ff', '2026-12-31 06:15:17.919135+05:45', 'released');
+INSERT INTO shelfmark.segment VALUES (1798677017850998074, 'ffffffff-ffff-ffff-0000-000000000001', 100, 199, 1700000000001, 1800000000002, 11, 4, 1025, 1, 2, false, '{1,2}', '{100,150}', '\x00ff', NULL, NULL);
+INSERT INTO shelfmark.segment VALUES (1798677017850998074, 'ffffffff-ffff-ffff-0000-000000000004', 400, 499, 1700000000004, 1800000000000, 12, 0, 1028, 1, 0, true, '{4,5}', '{400,450}', NULL, NULL, NULL);
+INSERT INTO shelfmark.segment VALUES (1798677017933926294, 'ffffffff-ffff-ffff-0000-000000000000', 0, 99, 1700000000000, 1800000000001, 2, 2, 1024, 1, 1, true, '{0,1}', '{0,50}', '\x00ff', NULL, NULL);
+INSERT INTO shelfmark.state_change VALUES (1798677017850998074, 1, '2026-12-31 06:15:17.849182+05:45', '2027-01-07 06:15:17.849182+05:45', 1800000000000, 'ffffffff-ffff-ffff-0000-000000000000', 1, NULL, 0, NULL);
+INSERT INTO shelfmark.state_change VALUES (1798677017850998074, 2, '2026-12-31 06:15:17.86971+05:45', '2027-01-07 06:15:17.86971+05:45', 1800000000001, 'ffffffff-ffff-ffff-0000-000000000000', 1, 0, 1, NULL);
+INSERT INTO shelfmark.state_change VALUES (1798677017850998074, 3, '2026-12-31 06:15:17.882844+05:45', '2027-01-07 06:15:17.882844+05:45', 1800000000000, 'ffffffff-ffff-ffff-0000-000000000001', 1, NULL, 0, NULL);
+INSERT INTO shelfmark.state_change VALUES (1798677017850998074, 4, '2026-12-31 06:15:17.888529+05:45', '2027-01-07 06:15:17.888529+05:45', 1800000000001, 'ffffffff-ffff-ffff-0000-000000000001', 1, 0, 1, NULL);
+INSERT INTO shelfmark.state_change VALUES (1798677017850998074, 5, '2026-12-31 06:15:17.893881+05:45', '2027-01-07 06:15:17.893881+05:45', 1800000000000, 'ffffffff-ffff-ffff-0000-000000000002', 1, NULL, 0, NULL);
+INSERT INTO shelfmark.state_change VALUES (1798677017850998074, 6, '2026-12-31 06:15:17.89886+05:45', '2027-01-07 06:15:17.89886+05:45', 1800000000001, 'ffffffff-ffff-ffff-0000-000000000002', 1, 0, 1, NULL);
+INSERT INTO shelfmark.state_change VALUES (1798677017850998074, 7, '2026-12-31 06:15:17.903987+05:45', '2027-01-07 06:15:17.903987+05:45', 1800000000000, 'ffffffff-ffff-ffff-0000-000000000003', 1, NULL, 0, NULL);
+INSERT INTO shelfmark.state_change VALUES (1798677017850998074, 8, '2026-12-31 06:15:17.907801+05:45', '2027-01-07 06:15:17.907801+05:45', 1800000000001, 'ffffffff-ffff-ffff-0000-000000000003', 1, 0, 1, NULL);
+INSERT INTO shelfmark.state_change VALUES (1798677017850998074, 9, '2026-12-31 06:15:17.913852+05:45', '2027-01-07 06:15:17.913852+05:45', 1800000000002, 'ffffffff-ffff-ffff-0000-000000000000', 1, 1, 2, 'TOPIC_DELETION');
+INSERT INTO shelfmark.state_change VALUES (1798677017850998074, 10, '2026-12-31 06:15:17.919135+05:45', '2027-01-07 06:15:17.919135+05:45', 1800000000003, 'ffffffff-ffff-ffff-0000-000000000000', 1, 2, 3, 'TOPIC_DELETION');
+INSERT INTO shelfmark.state_change VALUES (1798677017850998074, 11, '2026-12-31 06:15:17.922387+05:45', '2027-01-07 06:15:17.922387+05:45', 1800000000002, 'ffffffff-ffff-ffff-0000-000000000001', 1, 1, 2, 'TOPIC_DELETION');
+INSERT INTO shelfmark.state_change VALUES (1798677017850998074, 12, '2026-12-31 06:15:17.926657+05:45', '2027-01-07 06:15:17.926657+05:45', 1800000000000, 'ffffffff-ffff-ffff-0000-000000000004', 1, NULL, 0, NULL);
+INSERT INTO shelfmark.state_change VALUES (1798677017933926294, 1, '2026-12-31 06:15:17.93289+05:45', '2027-01-07 06:15:17.93289+05:45', 1800000000000, 'ffffffff-ffff-ffff-0000-000000000000', 1, NULL, 0, NULL);
+INSERT INTO shelfmark.state_change VALUES (1798677017933926294, 2, '2026-12-31 06:15:17.93671+05:45', '2027-01-07 06:15:17.93671+05:45', 1800000000001, 'ffffffff-ffff-ffff-0000-000000000000', 1, 0, 1, NULL);
+INSERT INTO shelfmark.topic_partition VALUES (1798677017850998074, 'released', 'ffffffff-ffff-fff9-0000-000000000007', 3, 'orders', 12, 4, 99, NULL, 1473351682361448986);
+INSERT INTO shelfmark.topic_partition VALUES (1798677017933926294, 'released', '00000000-0000-0008-ffff-fffffffffff8', 0, 'lost', 2, 1, 99, NULL, 271014626987166029);
 ALTER TABLE ONLY shelfmark.broker_coordination
     ADD CONSTRAINT broker_coordination_pkey PRIMARY KEY (cluster_id, broker_id);
 ALTER TABLE ONLY shelfmark.broker_heartbeat

@@ -191,7 +191,7 @@ create table broker_heartbeat (
   lease_ms              bigint not null,
   written_at            timestamptz not null,
   waiting_for           text not null,
-  topic_manager         text not null default 'not_reported',
+  topic_manager         text not null,
   primary key (cluster_id, broker_id),
   check ((acknowledged_state is null) = (acknowledged_revision = 0))
 ) with (
@@ -204,7 +204,7 @@ create table broker_heartbeat (
 comment on table broker_heartbeat is 'The last heartbeat of each broker, as ''shelfmark state --brokers'' shows it.';
 comment on column broker_heartbeat.process is 'Identifies one start of the broker''s process, and names its host.';
 comment on column broker_heartbeat.beats is 'The number of heartbeats since that start. If it rises, the broker is running.';
-comment on column broker_heartbeat.mode is 'bridge while the broker has the short lease of a migration or a rollback, and otherwise catalogue.';
+comment on column broker_heartbeat.mode is 'bridge while the broker has the short lease, during a migration and during or after a rollback; otherwise catalogue.';
 comment on column broker_heartbeat.acknowledged_state is 'The cluster''s state that the broker follows, having finished the writes that it began under earlier states; null at first.';
 comment on column broker_heartbeat.acknowledged_revision is 'The cluster.revision of that state, or 0.';
 comment on column broker_heartbeat.lease_ms is 'How long the broker may rely on the cluster''s state after reading it.';

@@ -80,7 +80,7 @@ public final class StateCommand extends ToolCommand {
             description = "Show each broker's last heartbeat instead. STATE and REVISION are the cluster's state as"
                     + " the broker last acknowledged it, so they should match those of 'shelfmark state'. LEASE is"
                     + " how long the broker may rely on that state without reaching the store. MODE is 'bridge'"
-                    + " during a migration or a rollback, and otherwise 'catalogue'.")
+                    + " during a migration and during or after a rollback, and otherwise 'catalogue'.")
     private boolean brokers;
 
     @Override
