@@ -66,7 +66,7 @@ final class CoverageTest extends TieredCluster {
         shell.logStart(TOPIC, 7, 30, 2);
         localStart(30);
         assertThat(check("").exits(1).terminal())
-                .as("a leader that has restarted takes the head's offset")
+                .as("a leader that has restarted takes the summary's offset")
                 .contains("ONLY_LOCAL", ",30,69,")
                 .doesNotContain(SKIP);
 

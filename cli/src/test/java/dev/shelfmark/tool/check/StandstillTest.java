@@ -362,7 +362,7 @@ final class StandstillTest extends TieredCluster {
     }
 
     @Test
-    void aBrokerThatWaitsOnlyForOtherPartitionsIsNotClosed() throws IOException {
+    void aBrokerThatWaitsOnlyForOtherPartitionsIsNotPaused() throws IOException {
         bridgeHeartbeat(ClusterState.READY, "a repair");
 
         check("").exits(0);

@@ -54,7 +54,7 @@ final class PartitionRepairTest extends TieredCluster {
     private final List<QuarantinedPartition> refused = new ArrayList<>();
 
     /** The partitions that it has found in the repair lock. */
-    private final Set<PartitionKey> everFenced = new HashSet<>();
+    private final Set<PartitionKey> everLocked = new HashSet<>();
 
     PartitionRepairTest(@TempDir Path directory) throws IOException {
         super(directory);
@@ -84,7 +84,7 @@ final class PartitionRepairTest extends TieredCluster {
     private void poll() {
         RepairLock repairLock = coordination().repairLock();
         assertThat(repairLock.partitions()).hasSizeLessThanOrEqualTo(QuarantineNotice.MAX_NAMED);
-        repairLock.partitions().forEach(partition -> everFenced.add(partition.key()));
+        repairLock.partitions().forEach(partition -> everLocked.add(partition.key()));
         refused.removeIf(partition -> partition.quarantine().endsAt(version(partition.key())));
         int named = Math.min(refused.size(), QuarantineNotice.MAX_NAMED);
         QuarantineNotice notice =
@@ -112,7 +112,7 @@ final class PartitionRepairTest extends TieredCluster {
     }
 
     @Test
-    void oneRunOpensAQuarantinedPartitionAndNeverClosesAnother() {
+    void oneRunEndsAQuarantineAndNeverLocksAnotherPartition() {
         topic("payments");
         SegmentRecord revived = whole(segment(100, 199));
         SegmentRecord lost = upload(segment(200, 299));
@@ -134,7 +134,7 @@ final class PartitionRepairTest extends TieredCluster {
         assertThat(version(orders.key())).isEqualTo(required);
         assertThat(Stream.of(revived, lost).map(this::state))
                 .containsExactly(DELETE_SEGMENT_STARTED, COPY_SEGMENT_FINISHED);
-        assertThat(everFenced).containsExactly(orders.key());
+        assertThat(everLocked).containsExactly(orders.key());
         assertThat(coordination().repairLock().partitions()).isEmpty();
         assertThat(shell.store().cluster(Shell.CLUSTER).orElseThrow().revision())
                 .isEqualTo(1);
@@ -173,7 +173,7 @@ final class PartitionRepairTest extends TieredCluster {
 
         upload(segment(200, 299));
         repair(" --yes").exits(0);
-        assertThat(everFenced).containsExactly(orders.key());
+        assertThat(everLocked).containsExactly(orders.key());
         assertThat(state(lost)).isEqualTo(COPY_SEGMENT_FINISHED);
     }
 
@@ -196,7 +196,7 @@ final class PartitionRepairTest extends TieredCluster {
         quarantine(orders, BEHIND);
         shell.brokers.onRegistered = () -> {
             poll();
-            latestTiered(everFenced.isEmpty() ? 99 : 199);
+            latestTiered(everLocked.isEmpty() ? 99 : 199);
         };
 
         assertThat(repair(" --yes").exits(1).err()).contains("orders-7 stays quarantined", "ONLY_LOCAL");
@@ -207,7 +207,7 @@ final class PartitionRepairTest extends TieredCluster {
     void aCommitDuringTheProofOpensNothing() {
         quarantine(orders, BEHIND);
         shell.brokers.onLogRanges = () -> {
-            if (!everFenced.isEmpty()) {
+            if (!everLocked.isEmpty()) {
                 orders.summaryOf(1, 99, Map.of());
             }
         };
@@ -221,7 +221,7 @@ final class PartitionRepairTest extends TieredCluster {
         quarantine(orders, BEHIND);
         shell.brokers.onRegistered = () -> {
             poll();
-            if (!everFenced.isEmpty()) {
+            if (!everLocked.isEmpty()) {
                 failOver();
             }
         };
@@ -313,7 +313,7 @@ final class PartitionRepairTest extends TieredCluster {
     }
 
     @Test
-    void unregisteredProcessIsReportedButNeitherClosesTheCatalogueNorIsAccepted() {
+    void unregisteredProcessIsReportedButNeitherPausesTheCatalogueNorIsAccepted() {
         refuseAlone(1, Refusal.Kind.FOREIGN_PROCESS, "staging");
         refuseAlone(9, Refusal.Kind.OTHER_CATALOGUE, "laptop");
 

@@ -327,7 +327,7 @@ final class RecoveryTest extends TieredCluster {
     }
 
     @Test
-    void unprovedCoverageKeepsTheCatalogueClosed() {
+    void unprovedCoverageKeepsTheCataloguePaused() {
         upload(segment(0, 99));
         localStart(150);
         assertThat(repair(" --yes").exits(1).err())
@@ -420,7 +420,7 @@ final class RecoveryTest extends TieredCluster {
     }
 
     @Test
-    void withoutBrokersTopicsMustBeConfirmedAndTheCatalogueStaysClosed() {
+    void withoutBrokersTopicsMustBeConfirmedAndTheCatalogueStaysPaused() {
         upload(segment(0, 99));
         shell.registered("other");
         AuditFixture theirs =
@@ -468,7 +468,7 @@ final class RecoveryTest extends TieredCluster {
     }
 
     @Test
-    void brokersThatMayStillUseKafkasTopicKeepTheCatalogueClosed() {
+    void brokersThatMayStillUseKafkasTopicKeepTheCataloguePaused() {
         upload(segment(0, 99));
         shell.brokers.write(0, new byte[1]);
 
@@ -576,7 +576,7 @@ final class RecoveryTest extends TieredCluster {
     }
 
     @Test
-    void moreLeaderlessPartitionsThanTheRepairLockHoldsKeepTheCatalogueClosed() {
+    void moreLeaderlessPartitionsThanTheRepairLockHoldsKeepTheCataloguePaused() {
         upload(segment(0, 99));
         AuditFixture scratch = leaderless("scratch");
         for (int partition = 0; partition <= QuarantineNotice.MAX_NAMED; partition++) {

@@ -43,7 +43,7 @@ final class UnreadableCoordinationTest extends TieredCluster {
     }
 
     @Test
-    void theCatalogueStaysClosedUnlessItIsProvedComplete() {
+    void theCatalogueStaysPausedUnlessItIsProvedComplete() {
         assertThat(repair(" --yes").exits(1).err()).contains("could not resume it", "Nothing was changed");
 
         assertThat(shell.provider.discardedIn).isEmpty();

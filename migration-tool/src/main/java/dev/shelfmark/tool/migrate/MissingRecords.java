@@ -70,7 +70,7 @@ final class MissingRecords {
     private final Map<TopicIdPartition, PartitionLog> logs;
 
     /** The offsets of the segments that a repair would restore from the bucket. */
-    private final Map<PartitionKey, RangeSet<Long>> restorable = new HashMap<>();
+    private final Map<PartitionKey, RangeSet<Long>> rebuildable = new HashMap<>();
 
     /** The offsets that other objects may hold, for example damaged ones. */
     private final Map<PartitionKey, RangeSet<Long>> doubtful = new HashMap<>();
@@ -116,7 +116,7 @@ final class MissingRecords {
     private void note(Finding finding) {
         boolean isUnprovedGap = finding.kind() == FindingType.GAP && finding.action() == null;
         if (finding.cause() == FindingCause.MISSING_ROW || isUnprovedGap) {
-            offsetsIn(isUnprovedGap ? doubtful : restorable, finding.place().key())
+            offsetsIn(isUnprovedGap ? doubtful : rebuildable, finding.place().key())
                     .add(Range.closedOpen(
                             Objects.requireNonNull(finding.startOffset()),
                             Objects.requireNonNull(finding.endOffset()) + 1));
@@ -162,7 +162,7 @@ final class MissingRecords {
     private List<Part> split(Coverage.Gap gap, boolean beginsLog) {
         PartitionKey key = run.key(gap.partition());
         Range<Long> offsets = Range.closedOpen(gap.start(), gap.end() + 1);
-        RangeSet<Long> inBucket = offsetsIn(restorable, key);
+        RangeSet<Long> inBucket = offsetsIn(rebuildable, key);
         Map<Range<Long>, Place> places = new HashMap<>();
         inBucket.subRangeSet(offsets).asRanges().forEach(range -> places.put(range, Place.BUCKET));
         for (Range<Long> range : inBucket.complement().subRangeSet(offsets).asRanges()) {

@@ -58,7 +58,7 @@ class MigrateCommandTest extends MigratingCluster {
                         "every running broker uses the catalogue");
 
         assertThat(now().state()).isEqualTo(ClusterState.READY);
-        assertThat(fenced()).containsExactly(0, 1, 2);
+        assertThat(marked()).containsExactly(0, 1, 2);
         long records = shell.brokers.size();
         migrate().exits(0);
         assertThat(shell.brokers.size()).isEqualTo(records);
@@ -92,7 +92,7 @@ class MigrateCommandTest extends MigratingCluster {
         deadline = "60";
         migrate().exits(0);
         assertThat(now().state()).isEqualTo(ClusterState.READY);
-        assertThat(fenced()).hasSize(3);
+        assertThat(marked()).hasSize(3);
     }
 
     @Test
@@ -103,7 +103,7 @@ class MigrateCommandTest extends MigratingCluster {
 
         assertThat(migrate().exits(4).err()).contains("run 'shelfmark migrate' again");
 
-        assertThat(fenced()).hasSize(1);
+        assertThat(marked()).hasSize(1);
         assertThat(now().state()).isEqualTo(ClusterState.DRAINING_TO_READY);
         migrate().exits(0);
     }
@@ -132,7 +132,7 @@ class MigrateCommandTest extends MigratingCluster {
         };
 
         assertThat(migrate().exits(1).err()).contains("another process has changed", "is bridged");
-        assertThat(fenced()).isEmpty();
+        assertThat(marked()).isEmpty();
     }
 
     @Test
@@ -159,16 +159,16 @@ class MigrateCommandTest extends MigratingCluster {
                         "--accept-data-loss",
                         Shell.CLUSTER)
                 .exits(0);
-        assertThat(fenced()).hasSize(3);
+        assertThat(marked()).hasSize(3);
 
         shell.brokers.deleteMetadataTopic();
         shell.brokers.registered.put(4, true);
         migrate("--metadata-topic-partitions", "3").exits(1);
-        assertThat(fenced()).isEmpty();
+        assertThat(marked()).isEmpty();
 
         shell.brokers.registered.remove(4);
         migrate("--metadata-topic-partitions", "3").exits(0);
-        assertThat(fenced()).hasSize(3);
+        assertThat(marked()).hasSize(3);
     }
 
     @Test
@@ -208,7 +208,7 @@ class MigrateCommandTest extends MigratingCluster {
         whileWaitingForBrokers(this::tier);
 
         assertThat(migrate().exits(1).err()).contains("earlier state (importing)", "differs from Kafka's cache");
-        assertThat(fenced()).isEmpty();
+        assertThat(marked()).isEmpty();
     }
 
     @Test
@@ -512,7 +512,7 @@ class MigrateCommandTest extends MigratingCluster {
         });
 
         assertThat(migrate().exits(1).err()).contains("another process has changed");
-        assertThat(fenced()).isEmpty();
+        assertThat(marked()).isEmpty();
     }
 
     /** Runs an action once, when the command has compared the import and first asks which brokers there are. */

@@ -66,7 +66,7 @@ final class MigrateFailoverTest extends MigratingCluster {
         });
 
         assertThat(migrate().exits(1).err()).contains("the database has lost");
-        assertThat(fenced()).isEmpty();
+        assertThat(marked()).isEmpty();
         assertThat(now()).returns(DRAINING_TO_READY, ClusterRecord::state).returns("eve", ClusterRecord::changedBy);
     }
 
@@ -108,7 +108,7 @@ final class MigrateFailoverTest extends MigratingCluster {
         deadline = "3";
 
         assertThat(migrate().exits(1).err()).contains("broker 3 is down or frozen; it may still write");
-        assertThat(fenced()).isEmpty();
+        assertThat(marked()).isEmpty();
     }
 
     @Test
@@ -117,7 +117,7 @@ final class MigrateFailoverTest extends MigratingCluster {
         shell.provider.beforeRecord = next -> brokers.claimedStates.put(3, IMPORTING);
 
         assertThat(migrate().exits(1).err()).contains("broker 3 has not acknowledged draining_to_ready");
-        assertThat(fenced()).isEmpty();
+        assertThat(marked()).isEmpty();
     }
 
     /** The failover comes before this write of the cluster's record, counted from the marker. */
@@ -129,7 +129,7 @@ final class MigrateFailoverTest extends MigratingCluster {
         atChange(DRAINING_TO_READY, 1, () -> draining.add(now()));
         AtomicInteger writes = new AtomicInteger();
         shell.provider.beforeRecord = next -> {
-            if (!fenced().isEmpty() && writes.incrementAndGet() == write) {
+            if (!marked().isEmpty() && writes.incrementAndGet() == write) {
                 shell.provider.database.setBack(draining.get(0));
                 LoadClaim claim = shell.provider
                         .administration()

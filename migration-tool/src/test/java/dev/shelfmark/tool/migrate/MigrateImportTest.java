@@ -67,7 +67,7 @@ class MigrateImportTest extends MigratingCluster {
         assertThat(migrate("--skip-record", "2:0").exits(4).err()).contains("--skip-record " + record);
         migrate("--skip-record", record).exits(0);
         rollback().exits(0);
-        assertThat(fenced()).as("the record has gone with the marker").isEmpty();
+        assertThat(marked()).as("the record has gone with the marker").isEmpty();
     }
 
     @Test
@@ -132,7 +132,7 @@ class MigrateImportTest extends MigratingCluster {
     }
 
     @Test
-    void aMistakenInitIsNotUndoneIfABrokerWritesBeforeItCloses() {
+    void aMistakenInitIsNotUndoneIfABrokerWritesBeforeItPauses() {
         registerWithADeafBroker();
         shell.provider.beforeRecord = next -> {
             if (next.state() == ClusterState.RECOVERING) {

@@ -97,14 +97,14 @@ abstract class MigratingCluster {
     }
 
     /** The metadata partitions that Kafka's own manager cannot read to their end. */
-    Set<Integer> fenced() {
-        Set<Integer> fenced = new TreeSet<>();
+    Set<Integer> marked() {
+        Set<Integer> marked = new TreeSet<>();
         EventDecoder decoder = new EventDecoder(unreadable -> {
-            fenced.add(unreadable.partition());
+            marked.add(unreadable.partition());
             return true;
         });
         shell.brokers.records().forEach(record -> decoder.decode(record, reason -> {}));
-        return fenced;
+        return marked;
     }
 
     /** Tiers a segment by the catalogue. */
@@ -116,6 +116,6 @@ abstract class MigratingCluster {
     void assertUntouched() {
         assertThat(now().state()).isEqualTo(ClusterState.IMPORTING);
         assertThat(now().revision()).isEqualTo(1);
-        assertThat(fenced()).isEmpty();
+        assertThat(marked()).isEmpty();
     }
 }

@@ -41,7 +41,7 @@ class RollbackCommandTest extends MigratingCluster {
 
     private void assertRolledBack() {
         assertThat(now().state()).isEqualTo(ClusterState.BRIDGED);
-        assertThat(fenced()).isEmpty();
+        assertThat(marked()).isEmpty();
         assertThat(shell.brokers.records().stream().map(record -> Arrays.toString(record.value())))
                 .doesNotHaveDuplicates();
         // Compares the topic, as a broker reads it, with the catalogue.
@@ -61,7 +61,7 @@ class RollbackCommandTest extends MigratingCluster {
 
         history.write(30);
         migrate().exits(0);
-        assertThat(fenced()).hasSize(3);
+        assertThat(marked()).hasSize(3);
     }
 
     /** A former leader's late upload lies within another segment, whose last offsets Kafka's own manager then misses. */
@@ -109,12 +109,12 @@ class RollbackCommandTest extends MigratingCluster {
     /** While it puts its marker, while it writes, and before and while it lifts the marker. */
     @ParameterizedTest
     @CsvSource({"READY,3,3", "READY,20,3", "DRAINING_TO_BRIDGED,1,3", "DRAINING_TO_BRIDGED,3,1"})
-    void rollbackKilledAtAnyStepIsFinishedByTheNextRun(ClusterState state, int change, int stillFenced) {
+    void rollbackKilledAtAnyStepIsFinishedByTheNextRun(ClusterState state, int change, int stillMarked) {
         killAtChange(state, change, this::rollback);
-        assertThat(fenced()).hasSize(stillFenced);
+        assertThat(marked()).hasSize(stillMarked);
         shell.brokers.onRegistered = () -> {
             if (now().state() == ClusterState.READY) {
-                assertThat(fenced()).hasSize(3);
+                assertThat(marked()).hasSize(3);
             }
         };
 
@@ -177,7 +177,7 @@ class RollbackCommandTest extends MigratingCluster {
 
         assertThat(rollback().exits(1).err()).contains("broker 1", "broker 3", "still ready");
 
-        assertThat(fenced()).hasSize(3);
+        assertThat(marked()).hasSize(3);
         assertThat(shell.brokers.size()).isEqualTo(records);
     }
 
@@ -252,7 +252,7 @@ class RollbackCommandTest extends MigratingCluster {
         migrate().exits(0);
 
         assertThat(now().migrating()).isFalse();
-        assertThat(fenced()).hasSize(3);
+        assertThat(marked()).hasSize(3);
     }
 
     @Test
@@ -275,7 +275,7 @@ class RollbackCommandTest extends MigratingCluster {
         deadline = "2";
 
         assertThat(rollback().exits(1).err()).contains("earlier state (ready)", "broker 2 cannot start");
-        assertThat(fenced()).hasSize(3);
+        assertThat(marked()).hasSize(3);
     }
 
     @Test
@@ -324,7 +324,7 @@ class RollbackCommandTest extends MigratingCluster {
         assertThat(rollback().exits(1).err())
                 .contains("did not roll back, so the cluster is back in its earlier state (ready)", "deadline");
         assertThat(polls).hasValueLessThan(3);
-        assertThat(fenced()).hasSize(3);
+        assertThat(marked()).hasSize(3);
     }
 
     @Test
@@ -346,7 +346,7 @@ class RollbackCommandTest extends MigratingCluster {
         shell.brokers.denied.add(AclOperation.DELETE);
         assertThat(rollback("--metadata-topic-partitions", "5").exits(4).err())
                 .contains("lacks Delete", "The topic exists now");
-        assertThat(fenced()).hasSize(5);
+        assertThat(marked()).hasSize(5);
 
         shell.brokers.denied.clear();
         rollback("--metadata-topic-partitions", "5").exits(0);
@@ -391,7 +391,7 @@ class RollbackCommandTest extends MigratingCluster {
 
         rollback("--metadata-topic-partitions", "5").exits(1);
 
-        assertThat(fenced()).hasSize(5);
+        assertThat(marked()).hasSize(5);
     }
 
     @Test

@@ -180,7 +180,7 @@ class SharedIdTest extends MigratingCluster {
                             .exits(1)
                             .err())
                     .contains(SHARED);
-            assertThat(fenced()).isEmpty();
+            assertThat(marked()).isEmpty();
         }
         if (state == ClusterState.READY || state == ClusterState.DRAINING_TO_BRIDGED) {
             assertRefused("rollback --yes");
@@ -207,7 +207,7 @@ class SharedIdTest extends MigratingCluster {
         migrate().exits(0);
         shell.runConfigured("repair --yes --age 0s --retire *" + BROKERS).exits(0);
 
-        assertThat(fenced()).hasSize(3);
+        assertThat(marked()).hasSize(3);
         assertThat(partitions()).allMatch(partition -> partition.liveSegments() == 0);
     }
 

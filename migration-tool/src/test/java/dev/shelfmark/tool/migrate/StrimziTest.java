@@ -167,7 +167,7 @@ final class StrimziTest extends MigratingCluster {
 
         assertThat(migrate(strimzi).exits(1).err()).contains("does not set remote.log.metadata");
         assertThat(now().state()).isEqualTo(ClusterState.IMPORTING);
-        assertThat(fenced()).isEmpty();
+        assertThat(marked()).isEmpty();
     }
 
     @Test
@@ -251,13 +251,13 @@ final class StrimziTest extends MigratingCluster {
 
         shell.runConfigured(List.of("init --bootstrap-server broker:9092"), strimzi)
                 .exits(0);
-        assertThat(fenced()).hasSize(5);
+        assertThat(marked()).hasSize(5);
 
         assertThat(migrate(strimzi).exits(1).err()).contains("was registered as new");
         assertThat(now().revision()).isEqualTo(1);
 
         rollback(strimzi).exits(0);
-        assertThat(fenced()).isEmpty();
+        assertThat(marked()).isEmpty();
     }
 
     @Test

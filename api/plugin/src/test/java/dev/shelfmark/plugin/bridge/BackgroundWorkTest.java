@@ -369,7 +369,7 @@ class BackgroundWorkTest {
 
     /** Outside a migration a closed broker writes no heartbeat, and so counts as silent. */
     @Test
-    void aClosedBrokerOfAMigratingClusterGivesTheReasonInItsHeartbeat() {
+    void aPausedBrokerOfAMigratingClusterGivesTheReasonInItsHeartbeat() {
         start();
         Awaitility.await()
                 .atMost(SOON)

@@ -767,7 +767,7 @@ final class BridgeTest {
 
     @ParameterizedTest
     @CsvSource({"BRIDGED,READY", "READY,IMPORTING", "READY,DRAINING_TO_READY", "RECOVERING,IMPORTING"})
-    void aRevisionThatFallsClosesTheBrokerUntilItIsAccepted(
+    void aRevisionThatFallsPausesTheBrokerUntilItIsAccepted(
             ClusterState seen, ClusterState backup, @TempDir Path disk) {
         move(backup);
         Optional<ClusterRecord> old = server.database.clusters().stream().findFirst();
@@ -853,7 +853,7 @@ final class BridgeTest {
     }
 
     @Test
-    void aBrokerThatRegistersJustAfterTheClusterWasClosedDoesNotOpen(@TempDir Path logs) {
+    void aBrokerThatRegistersJustAfterTheClusterWasPausedStaysPaused(@TempDir Path logs) {
         put(ClusterState.READY, CatalogueCondition.REGISTERED_AS_NEW);
         // The first read of the record is outdated by the time that the broker has registered.
         server.restored = server.database.clusters().stream().findFirst();

@@ -80,7 +80,7 @@ class ReturningBrokerTest {
     }
 
     @Test
-    void aBrokerWithoutACheckpointClosesWhenAnotherBrokerReportsADifferentCatalogue(@TempDir Path directory) {
+    void aBrokerWithoutACheckpointPausesWhenAnotherBrokerReportsADifferentCatalogue(@TempDir Path directory) {
         DatabaseCheck databaseCheck = databaseCheck(store, directory);
         assertThat(databaseCheck.check(READY, 0)).isInstanceOf(Verdict.Admitted.class);
 

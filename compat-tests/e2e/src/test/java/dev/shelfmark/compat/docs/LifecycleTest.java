@@ -150,9 +150,9 @@ final class LifecycleTest {
         run("Back up the catalogue", 0);
         run("Load a backup", 0);
         restart(1, "moved");
-        awaitClosed(1, "given another database");
+        awaitPaused(1, "given another database");
         restart(2, "moved");
-        awaitClosed(1, "is being recovered");
+        awaitPaused(1, "is being recovered");
         run("Move the catalogue", 1);
         allWork();
         assertThatThrownBy(() -> run("Load a backup", 0)).hasMessageContaining("already exists");
@@ -174,7 +174,7 @@ final class LifecycleTest {
         String troubles = Pages.read(Pages.ROOT.resolve("docs/guides/troubleshooting.md"));
         installation.psql("moved", block(troubles, "A table was dropped", 0));
         run("Load a backup", 0);
-        awaitClosed(1, "docs/guides/recovery.md");
+        awaitPaused(1, "docs/guides/recovery.md");
     }
 
     private void restart(int id, String database) throws IOException {
@@ -212,7 +212,7 @@ final class LifecycleTest {
         });
     }
 
-    private void awaitClosed(int id, String reason) {
+    private void awaitPaused(int id, String reason) {
         CatalogueRemoteLogMetadataManager plugin = Objects.requireNonNull(brokers.get(id));
         SOON.untilAsserted(() ->
                 assertThatThrownBy(() -> plugin.listRemoteLogSegments(ORDERS)).hasMessageContaining(reason));

@@ -267,7 +267,7 @@ public abstract class GateContract extends PluginContract {
 
     @Test
     @DisplayName("A restore that one broker detects closes the others, even a new one")
-    void detectedRestoreClosesAllBrokers(@TempDir Path second) throws Exception {
+    void detectedRestorePausesAllBrokers(@TempDir Path second) throws Exception {
         String recovered = restoreEarlierCatalogueId();
         CatalogueRemoteLogMetadataManager manager = start(1, onDisk);
         Refusal refusal = awaitRefused(manager, Refusal.Kind.OLDER_CATALOGUE);

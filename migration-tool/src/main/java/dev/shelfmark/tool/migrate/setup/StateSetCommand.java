@@ -177,7 +177,7 @@ public final class StateSetCommand extends ToolCommand {
                 throw CommandException.refused(
                         "the catalogue has no segment for records that brokers consider to be tiered: "
                                 + Coverage.describe(gaps)
-                                + ". These records would be lost. Restore their rows with 'shelfmark repair'"
+                                + ". These records would be lost. Rebuild their rows with 'shelfmark repair'"
                                 + " (docs/guides/recovery.md), or accept the loss with --accept-data-loss "
                                 + clusterId + ". Nothing was changed");
             }

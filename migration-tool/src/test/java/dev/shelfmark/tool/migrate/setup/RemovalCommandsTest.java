@@ -77,7 +77,7 @@ class RemovalCommandsTest {
     }
 
     @Test
-    void aDeletionThatIsStoppedLeavesTheClusterClosed() {
+    void aDeletionThatIsStoppedLeavesTheClusterPaused() {
         shell.stopped = true;
         shell.runConfigured(DELETE, "--yes").exits(1);
         assertThat(shell.provider.database.clusters())

@@ -99,7 +99,7 @@ record ObjectDeleter(CheckSession session, Bucket bucket, Workers requests) {
 
     /**
      * Deletes a segment's objects, unless one of them is new or has been rewritten, which means that somebody is
-     * uploading or restoring the segment.
+     * uploading the segment or rebuilding its row.
      */
     private Optional<Finding> deleteUnchanged(Finding finding) {
         List<StoredObject> planned = CleanPlan.entries(finding.objects());

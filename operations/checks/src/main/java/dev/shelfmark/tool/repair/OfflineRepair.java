@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
- * Recovers a catalogue that has lost rows. The repair pauses tiered storage in the whole cluster, restores the rows,
+ * Recovers a catalogue that has lost rows. The repair pauses tiered storage in the whole cluster, rebuilds the rows,
  * verifies that they cover the brokers' logs, and resumes tiered storage. A partition without a leader cannot be
  * verified, so it stays locked until a later {@link PartitionRepair} unlocks it.
  *

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
         description = {
             "Repairs the problems that 'check' finds in the catalogue. Without --yes, it only shows"
                     + " what it would do. It also removes the partition summaries that deleted topics leave"
-                    + " behind, and restores a missing cutover marker. It never deletes objects.",
+                    + " behind, and writes a missing cutover marker. It never deletes objects.",
             "If a partition is quarantined or has lost rows, the command adds the missing rows from"
                     + " the bucket, verifies that they cover the leader's log, and ends the quarantine. Other"
                     + " partitions keep working in the meantime. If the whole catalogue is lost or the brokers"

@@ -253,7 +253,7 @@ final class RepairExecutor {
         return List.of(to.apply(DELETE_SEGMENT_STARTED), to.apply(DELETE_SEGMENT_FINISHED));
     }
 
-    /** Rewrites a commit's state changes so that a segment with a retired row is recorded as restored, not as new. */
+    /** Rewrites a commit's state changes so that a segment with a retired row is recorded as rebuilt, not as new. */
     private static PartitionCommit replacingRetiredRows(Set<UUID> existing, PartitionCommit commit) {
         List<StateChange> changes = new ArrayList<>();
         for (StateChange change : commit.changes()) {

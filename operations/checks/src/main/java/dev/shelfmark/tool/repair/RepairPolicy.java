@@ -67,7 +67,7 @@ record RepairPolicy(List<String> retirableTopics, Set<Permission> permissions) {
         return finding.needsRecovery() || rewrites(finding);
     }
 
-    /** Whether a finding's row will be removed and then restored from its objects. */
+    /** Whether a finding's row will be removed and then rebuilt from its objects. */
     boolean rewrites(Finding finding) {
         return permits(Permission.REWRITE_ROWS)
                 && finding.cause().remedy() == Remedy.REWRITE

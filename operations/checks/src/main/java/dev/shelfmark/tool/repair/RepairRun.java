@@ -88,7 +88,7 @@ final class RepairRun implements AutoCloseable {
 
     /**
      * Checks and repairs the partitions in a scope, and returns the conclusions from their findings. With
-     * {@code --rewrite}, damaged rows are removed first, so that the main pass finds them missing and restores them.
+     * {@code --rewrite}, damaged rows are removed first, so that the main pass finds them missing and rebuilds them.
      */
     RepairPlan run(CheckScope scope) {
         if (executor == null) {
@@ -102,7 +102,7 @@ final class RepairRun implements AutoCloseable {
             }
             repaired += unreadablePartitions;
         }
-        // This pass restores the removed rows from their objects. Rows that are still damaged are only reported.
+        // This pass rebuilds the removed rows from their objects. Rows that are still damaged are only reported.
         return checkAndRepair(scope, policy.without(Permission.REWRITE_ROWS), executor::apply, Outcome.REPAIRED);
     }
 

@@ -179,7 +179,7 @@ final class RepairCommandTest extends TieredCluster {
     }
 
     @Test
-    void closedCatalogueIsReportedAsClosedAndNotAsStalled() {
+    void pausedCatalogueIsReportedAsPausedAndNotAsStalled() {
         row(in(COPY_SEGMENT_STARTED, segment(100, 199)));
         assertThat(kinds()).containsExactly("STALLED_UPLOAD");
 
@@ -397,7 +397,7 @@ final class RepairCommandTest extends TieredCluster {
     }
 
     @Test
-    void aCatalogueInUseIsNotClosedIfAnOldGapWouldKeepItClosed() {
+    void aCatalogueInUseIsNotPausedIfAnOldGapWouldKeepItPaused() {
         upload(segment(100, 199));
         UUID other = UUID.randomUUID();
         shell.topic(other, "other", -1);
@@ -412,7 +412,7 @@ final class RepairCommandTest extends TieredCluster {
     }
 
     @Test
-    void retentionDuringTheRunClosesNothing() {
+    void retentionDuringTheRunPausesNothing() {
         whole(in(COPY_SEGMENT_STARTED, segment(100, 199)));
         row(at(Shell.NOW, in(DELETE_SEGMENT_FINISHED, segment(100, 199))));
         // Only the first answer is from before retention has deleted the second attempt.

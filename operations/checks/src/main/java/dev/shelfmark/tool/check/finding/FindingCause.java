@@ -143,7 +143,7 @@ public enum FindingCause {
          */
         RECOVER("shelfmark repair"),
         /**
-         * At the operator's request, a recovery retires the incorrect rows, and then restores them from their objects.
+         * At the operator's request, a recovery retires the incorrect rows, and then rebuilds them from their objects.
          */
         REWRITE("shelfmark repair --rewrite"),
         /**

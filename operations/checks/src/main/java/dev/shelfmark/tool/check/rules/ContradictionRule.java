@@ -20,7 +20,7 @@ final class ContradictionRule {
 
     /**
      * Returns a finding if the row and the objects differ. The finding's action retires the row, so that the next run
-     * restores the row from the objects.
+     * rebuilds the row from the objects.
      */
     static Optional<Finding> evaluate(PartitionSnapshot snapshot, SegmentRecord row, SegmentRecord described) {
         List<String> differences = comparableFields(row, described).stream()

@@ -31,26 +31,26 @@ public final class MissingRowRules {
             .thenComparing(SegmentRecord::segmentId);
 
     /**
-     * The result for segments that already have an unfinished or retired row: the segments to restore, and a finding
+     * The result for segments that already have an unfinished or retired row: the segments to rebuild, and a finding
      * for each row that contradicts its objects.
      */
-    private record ExistingRows(List<SegmentRecord> restored, List<Finding> contradictions) {}
+    private record ExistingRows(List<SegmentRecord> rebuilt, List<Finding> contradictions) {}
 
     private MissingRowRules() {}
 
     /**
-     * Whether a segment may be made readable again. We never restore a segment that a broker has begun to delete.
+     * Whether a segment may be made readable again. Never, once a broker has begun to delete it.
      *
      * @param row the segment's row, or null if it has none
      */
-    public static boolean isRestorable(@Nullable SegmentRecord row) {
+    public static boolean isRebuildable(@Nullable SegmentRecord row) {
         return row == null
                 || row.state() == COPY_SEGMENT_STARTED
                 || (row.state() == DELETE_SEGMENT_FINISHED && row.brokerId() == Actor.REPAIR);
     }
 
     /**
-     * Finds the rows to restore, and the unfinished rows that contradict their objects. The rows to restore are listed
+     * Finds the rows to rebuild, and the unfinished rows that contradict their objects. The rows to rebuild are listed
      * in upload order, because a lookup prefers the row that finished last.
      *
      * @param finishedRows the segments that consumers can read now
@@ -62,22 +62,22 @@ public final class MissingRowRules {
         }
         List<SegmentRecord> withoutRow = selectWithoutRow(snapshot, candidates, finishedRows);
         ExistingRows withRow = selectWithRow(snapshot, candidates, finishedRows.with(withoutRow));
-        List<SegmentRecord> restored = Stream.concat(withoutRow.stream(), withRow.restored().stream())
+        List<SegmentRecord> rebuilt = Stream.concat(withoutRow.stream(), withRow.rebuilt().stream())
                 .sorted(UPLOAD_ORDER)
                 .toList();
 
         List<Finding> findings = new ArrayList<>(withRow.contradictions());
-        restored.forEach(segment -> findings.add(missingRow(snapshot, segment)));
-        return new RuleStep(findings, finishedRows.with(restored));
+        rebuilt.forEach(segment -> findings.add(missingRow(snapshot, segment)));
+        return new RuleStep(findings, finishedRows.with(rebuilt));
     }
 
-    /** The restorable segments that belong to the brokers' log, as their objects describe them, oldest upload first. */
+    /** The rebuildable segments that belong to the brokers' log, as their objects describe them, oldest upload first. */
     private static List<SegmentRecord> candidates(PartitionSnapshot snapshot) {
         if (!snapshot.hasObjects() || snapshot.topic().existence() == TopicExistence.UNKNOWN) {
             return List.of();
         }
         return snapshot.decidableObjects().stream()
-                .filter(objects -> isRestorable(snapshot.rows().find(objects.id())))
+                .filter(objects -> isRebuildable(snapshot.rows().find(objects.id())))
                 .flatMap(objects -> objects.row(snapshot.now()).stream())
                 .filter(segment -> !snapshot.isBelowLogStart(segment))
                 .filter(segment -> snapshot.whyOutsideLog(segment).isEmpty())
@@ -95,7 +95,7 @@ public final class MissingRowRules {
                 .mapToLong(SegmentRecord::eventTimestampMs)
                 .max()
                 .orElse(-1);
-        long firstOffset = firstOffsetWorthRestoring(snapshot);
+        long firstOffset = firstOffsetWorthRebuilding(snapshot);
         RecordSet covered = coverage.intactRecords();
         List<SegmentRecord> selected = new ArrayList<>();
         for (SegmentRecord segment : candidates) {
@@ -119,7 +119,7 @@ public final class MissingRowRules {
      * Returns the offset below which segments have probably expired. If we cannot ask the brokers, the first row shows
      * how much retention has deleted. That does not work for a paused catalogue, which may have lost its first rows.
      */
-    private static long firstOffsetWorthRestoring(PartitionSnapshot snapshot) {
+    private static long firstOffsetWorthRebuilding(PartitionSnapshot snapshot) {
         if (snapshot.isPaused() || snapshot.topic().existence() == TopicExistence.PRESENT) {
             return 0;
         }
@@ -184,7 +184,7 @@ public final class MissingRowRules {
     private static Finding missingRow(PartitionSnapshot snapshot, SegmentRecord segment) {
         SegmentRecord row = snapshot.rows().find(segment.segmentId());
         String ifCut = segment.endOffset() >= snapshot.log().end()
-                ? "; a repair can only restore the row once the log has reached offset " + segment.endOffset()
+                ? "; a repair can only rebuild the row once the log has reached offset " + segment.endOffset()
                 : "";
         return snapshot.finding(FindingCause.MISSING_ROW, segment, describe(row) + ifCut)
                 .withAction(new Finding.PutRow(row, segment));

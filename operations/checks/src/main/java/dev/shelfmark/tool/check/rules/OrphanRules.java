@@ -130,7 +130,7 @@ public final class OrphanRules {
     private Optional<Finding> classifyInExistingTopic(SegmentObjects objects, @Nullable SegmentRecord row) {
         Optional<SegmentRecord> described = objects.row(snapshot.now());
         Optional<SegmentRecord> segment = described.or(() -> Optional.ofNullable(row));
-        boolean isDeleted = !MissingRowRules.isRestorable(row);
+        boolean isDeleted = !MissingRowRules.isRebuildable(row);
 
         Optional<String> outsideLog = described.flatMap(snapshot::whyOutsideLog);
         if (outsideLog.isPresent()) {

@@ -216,7 +216,7 @@ public final class BucketIndex implements AutoCloseable {
             SegmentRecord row = snapshot.rows().find(segment.id());
             // A row that says that its segment was deleted may be wrong about the offsets too.
             return row == null
-                    || MissingRowRules.isRestorable(row)
+                    || MissingRowRules.isRebuildable(row)
                     || (!row.state().live() && !snapshot.isInFlight(row));
         };
         readEach(segments.values().stream().filter(isInQuestion), segments);

@@ -242,7 +242,7 @@ final class SnapshotReader {
     private PartitionRows readRows(PartitionScan.Partition partition) {
         PartitionRows rows = PartitionRows.read(partition, topics.version(partition.key()), pageCounter);
         if (index != null && modeOf(partition.key()) == CatalogueMode.PAUSED) {
-            // Learn from the surviving rows which fields the custom metadata has, so that restored rows get the same
+            // Learn from the surviving rows which fields the custom metadata has, so that rebuilt rows get the same
             // fields.
             for (SegmentRecord row : rows.in(COPY_SEGMENT_FINISHED)) {
                 index.bucket().inferFieldsFrom(row.customMetadata());

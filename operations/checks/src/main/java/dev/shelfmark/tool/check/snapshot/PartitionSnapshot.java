@@ -177,14 +177,14 @@ public record PartitionSnapshot(
     }
 
     /**
-     * Returns the segments in the bucket for which we can safely decide whether to restore their rows or delete their
+     * Returns the segments in the bucket for which we can safely decide whether to rebuild their rows or delete their
      * objects. The list is empty if another cluster may own them, or if we lack information that the decision needs.
      */
     public List<SegmentObjects> decidableObjects() {
         return objects != null && areObjectsDecidable() ? List.copyOf(objects.values()) : List.of();
     }
 
-    /** Whether a bucket was listed, and enough is known to restore or delete the partition's objects. */
+    /** Whether a bucket was listed, and enough is known to rebuild the partition's rows or delete its objects. */
     public boolean areObjectsDecidable() {
         return objects != null
                 && !topic.shared()

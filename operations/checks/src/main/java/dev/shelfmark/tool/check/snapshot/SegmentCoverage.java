@@ -37,10 +37,10 @@ public final class SegmentCoverage {
     }
 
     /** Returns a copy that also includes these segments, which are assumed to be intact. */
-    public SegmentCoverage with(List<SegmentRecord> restored) {
+    public SegmentCoverage with(List<SegmentRecord> rebuilt) {
         return new SegmentCoverage(
-                Stream.concat(readable.stream(), restored.stream()).toList(),
-                Stream.concat(intact.stream(), restored.stream()).toList());
+                Stream.concat(readable.stream(), rebuilt.stream()).toList(),
+                Stream.concat(intact.stream(), rebuilt.stream()).toList());
     }
 
     /** The readable segments, by start offset. */
