@@ -67,8 +67,8 @@ final class PrivilegesTest {
     void aBrokerHasExactlyTheExpectedPrivileges() {
         assertThat(privileges("broker"))
                 .containsExactly(
-                        "broker_heartbeat insert select update",
                         "broker_coordination insert select update",
+                        "broker_heartbeat insert select update",
                         "catalogue_id insert select",
                         "cluster select",
                         "epoch_highest_offset insert select update",
@@ -87,13 +87,13 @@ final class PrivilegesTest {
     void anAuditorHasExactlyTheExpectedPrivileges() {
         assertThat(privileges("auditor"))
                 .containsExactly(
-                        "broker_heartbeat select",
                         "broker_coordination select",
+                        "broker_heartbeat select",
                         "catalogue_id select",
                         "cluster select",
                         "epoch_highest_offset select",
-                        "import_position select",
                         "import_claim select",
+                        "import_position select",
                         "import_progress select",
                         "schema_history select",
                         "segment select",
