@@ -109,6 +109,14 @@ class PreflightTest extends MigratingCluster {
     }
 
     @Test
+    void aMetadataTopicWithoutALeaderIsNamed() throws IOException {
+        shell.runConfigured("upgrade-schema").exits(0);
+        shell.brokers.metadataLeader = null;
+
+        assertThat(kinds(migrate(CHECK).exits(1), "ERROR")).containsExactly("TOPIC_WITHOUT_LEADER");
+    }
+
+    @Test
     void unreachableStoreDoesNotHideKafkasObstacles() throws IOException {
         shell.fail(new StoreException.Unavailable("the database is away", null));
         shell.brokers.metadataLeader = null;

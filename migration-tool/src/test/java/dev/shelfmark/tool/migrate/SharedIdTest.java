@@ -212,6 +212,16 @@ class SharedIdTest extends MigratingCluster {
     }
 
     @Test
+    void aClusterThatHasLostTheMetadataTopicsLeaderTooIsToldToReplaceTheTopic() {
+        migrate().exits(0);
+        shell.brokers = other;
+        migrate("--metadata-topic-partitions", "3").exits(0);
+        other.metadataLeader = null;
+
+        assertThat(migrate().exits(1).terminal()).contains("#replace-the-topic");
+    }
+
+    @Test
     void aTopicThatWasReplacedOutlastsAnInterruptedRollback() {
         migrate().exits(0);
         other.topics.putAll(production.topics);

@@ -145,9 +145,11 @@ final class UntidyMigrationBrokerTest {
             cluster.awaitDown(cluster.broker(1));
             cluster.broker(2).start();
             cluster.awaitUp(cluster.broker(2));
+            // The metadata topic needs a leader too, or repair could not examine the cutover marker.
+            TopicPartition marked = new TopicPartition("__remote_log_metadata", 0);
             Kafka.answer(
                     cluster.admin()
-                            .electLeaders(ElectionType.UNCLEAN, Set.of(topic.partition(0)))
+                            .electLeaders(ElectionType.UNCLEAN, Set.of(topic.partition(0), marked))
                             .all(),
                     "the election");
             Ledger ledger = ledgerOf(topic);

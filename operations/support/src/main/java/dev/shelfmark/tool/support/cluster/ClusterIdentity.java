@@ -76,6 +76,7 @@ public record ClusterIdentity(CatalogueStore store, Brokers brokers) {
         }
         return layout.metadataTopic()
                 .filter(topic -> topic.settings() != null && topic.allowed().contains(AclOperation.READ))
+                .filter(ClusterLayout.Topic::hasLeaders)
                 .flatMap(readable -> whyOtherMetadataTopic());
     }
 

@@ -132,7 +132,7 @@ public record MarkerStatus(Kind kind, String text) {
         if (described.settings() == null) {
             return lacks("DescribeConfigs");
         }
-        if (described.partitions().stream().anyMatch(partition -> partition.leader() == null)) {
+        if (!described.hasLeaders()) {
             return unreadable("a partition of " + MetadataTopic.NAME
                     + " has no leader (docs/guides/migration.md#replace-the-topic)");
         }

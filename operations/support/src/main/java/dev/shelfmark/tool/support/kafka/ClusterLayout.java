@@ -42,6 +42,11 @@ public record ClusterLayout(
         public boolean tiered() {
             return settings != null && settings.tiered();
         }
+
+        /** Returns whether every partition has a leader. Otherwise, a request for the topic's offsets times out. */
+        public boolean hasLeaders() {
+            return partitions.stream().allMatch(partition -> partition.leader() != null);
+        }
     }
 
     /**

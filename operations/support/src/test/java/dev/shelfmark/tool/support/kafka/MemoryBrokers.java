@@ -253,6 +253,9 @@ public final class MemoryBrokers implements Brokers {
 
     @Override
     public Optional<MetadataTopic> metadataTopic() {
+        if (hasMetadataTopic() && metadataLeader == null) {
+            throw CommandException.kafka("the brokers did not list the offsets of " + MetadataTopic.NAME, null);
+        }
         Optional<MetadataTopic> topic =
                 described.isPresent() || (size() == 0 && !created) ? described : Optional.of(upTo(Long.MAX_VALUE));
         onDescribed.run();
