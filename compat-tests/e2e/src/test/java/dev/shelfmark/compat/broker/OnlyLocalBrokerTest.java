@@ -54,16 +54,15 @@ final class OnlyLocalBrokerTest {
         long known = writeAndAwaitUploads(topic, ledger);
         RecoveryBrokerTest.copy(catalogue.server(), JdbcCatalogue.DATABASE, "backup");
         long latest = writeAndAwaitUploads(topic, ledger);
-        // An open broker would replay its journal. So close the cluster first, and hide the backup until it is closed
-        // too.
+        // A broker would replay its journal. So pause the cluster first, and hide the backup until it is paused too.
         Broker leader = topic.leader(0);
-        close(topic.cluster());
+        pause(topic.cluster());
         TwoBrokers.eventually(
-                "the broker to close",
+                "the broker to pause",
                 () -> assertThat(leader.logLines("is being recovered")).isNotEmpty());
         leader.pause();
         RecoveryBrokerTest.copy(catalogue.server(), "backup", JdbcCatalogue.DATABASE);
-        close(topic.cluster());
+        pause(topic.cluster());
         leader.resume();
 
         assertThat(run(topic, "repair --yes --no-bucket-check").exits(1).output())
@@ -75,13 +74,13 @@ final class OnlyLocalBrokerTest {
                 "a healthy catalogue",
                 () -> assertThat(run(topic, "check" + bucket(topic)).output()).contains("no findings"));
         TwoBrokers.eventually(
-                "the broker to open",
+                "the broker to resume",
                 () -> assertThat(run(topic, "explain orders --output json").output())
                         .contains("\"next\" : \"\"")
                         .doesNotContainPattern("\"next\" : \"[^\"]"));
     }
 
-    private void close(TestCluster cluster) {
+    private void pause(TestCluster cluster) {
         String line = "state set " + cluster.clusterId() + " recovering --yes --note backup --config "
                 + directory.resolve(ShelfmarkCommand.CONFIG);
         ShelfmarkCommand.inProcess(Clock.systemUTC(), line.split(" ", -1)).exits(0);
@@ -127,7 +126,11 @@ final class OnlyLocalBrokerTest {
 
         String options = " --age 0s" + bucket(topic);
         String plan = " --plan " + directory.resolve("plan.jsonl");
-        assertThat(run(topic, "check" + options).exits(1).output()).contains("x LEFTOVER_SEGMENT");
+        // The deletion is dated by its generation, which is ahead of the clock if several began within a few seconds.
+        TwoBrokers.eventually(
+                "the deletion to be older than --age",
+                () -> assertThat(run(topic, "check" + options).output()).contains("x LEFTOVER_SEGMENT"));
+        run(topic, "check" + options).exits(1);
         run(topic, "repair --yes --retire orders" + options).exits(0);
         run(topic, "clean" + plan + options).exits(0);
         run(topic, "clean --yes" + plan + options).exits(0);
