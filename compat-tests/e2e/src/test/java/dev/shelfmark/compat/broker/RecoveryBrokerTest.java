@@ -313,8 +313,8 @@ class RecoveryBrokerTest {
             cluster.awaitUp(copied);
             cluster.awaitDown(empty);
             List<String> commands = LostCluster.commands(REGION);
-            String elect = commands.get(0);
-            String showLeaderless = commands.get(1);
+            String showLeaderless = commands.get(0);
+            String elect = commands.get(1);
             assertThat(run(showLeaderless)).contains("kept", "expiring");
             TwoBrokers.eventually("leaders", () -> {
                 run(elect);
