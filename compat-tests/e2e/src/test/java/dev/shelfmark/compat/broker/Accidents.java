@@ -343,6 +343,11 @@ final class Accidents {
     }
 
     private static void refuseReadsBehindACache(WatchedCluster watched, TieredTopic topic) {
+        // Probes find records by timestamp, and a fast machine gives all records of one write nearly the same one.
+        for (int burst = 0; burst < 3; burst++) {
+            write(topic);
+        }
+        topic.awaitTiered(0);
         storage(topic).cacheReads(Duration.ofMinutes(10));
         Kafka.answer(
                 watched.cluster()
