@@ -17,6 +17,7 @@ import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.cluster.CutoverMarker;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.ClusterLayout.Topic;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -132,7 +133,8 @@ public final class MigrateCommand extends ToolCommand {
 
     private List<Obstacle> findObstacles(Migration run, List<BrokerFile> brokerFiles) {
         List<Obstacle> found = new ArrayList<>(Preflight.check(run, goal()));
-        if (found.stream().noneMatch(Preflight::preventsReading) && run.kafka.hasMetadataTopic()) {
+        if (found.stream().noneMatch(Preflight::preventsReading)
+                && run.kafka.layout().metadataTopic().filter(Topic::hasLeaders).isPresent()) {
             HiddenTopics.search(run).ifPresent(found::add);
         }
         boolean storeAnswers = found.stream().noneMatch(obstacle -> obstacle.kind() == Obstacle.Kind.STORE_UNUSABLE);

@@ -157,6 +157,20 @@ class SharedIdTest extends MigratingCluster {
     }
 
     @Test
+    void anotherMetadataTopicThatCannotBeReadIsNotTakenForAReplacement() {
+        migrate().exits(0);
+        writeMetadataInOther();
+        other.metadataLeader = null;
+
+        assertRefused(
+                "migrate --dry-run",
+                "migrate --yes --wait 0s",
+                "rollback --yes --wait 0s",
+                "repair --yes --wait 0s --no-bucket-check --retire *",
+                "state forget-broker " + Shell.CLUSTER + " 4 --yes");
+    }
+
+    @Test
     void aClusterThatHasTieredNothingIsRecognisedByItsRefusedBroker() throws IOException {
         migrate().exits(0);
         shell.store().initCatalogueId(Shell.CLUSTER, "catalogue");
@@ -209,16 +223,6 @@ class SharedIdTest extends MigratingCluster {
 
         assertThat(marked()).hasSize(3);
         assertThat(partitions()).allMatch(partition -> partition.liveSegments() == 0);
-    }
-
-    @Test
-    void aClusterThatHasLostTheMetadataTopicsLeaderTooIsToldToReplaceTheTopic() {
-        migrate().exits(0);
-        shell.brokers = other;
-        migrate("--metadata-topic-partitions", "3").exits(0);
-        other.metadataLeader = null;
-
-        assertThat(migrate().exits(1).terminal()).contains("#replace-the-topic");
     }
 
     @Test

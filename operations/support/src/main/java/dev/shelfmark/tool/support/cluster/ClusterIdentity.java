@@ -76,8 +76,11 @@ public record ClusterIdentity(CatalogueStore store, Brokers brokers) {
         }
         return layout.metadataTopic()
                 .filter(topic -> topic.settings() != null && topic.allowed().contains(AclOperation.READ))
-                .filter(ClusterLayout.Topic::hasLeaders)
-                .flatMap(readable -> whyOtherMetadataTopic());
+                .filter(topic -> !importedTopicIds().isEmpty())
+                .flatMap(topic -> topic.hasLeaders()
+                        ? whyOtherMetadataTopic()
+                        : Optional.of(MetadataTopic.NAME
+                                + " is not the topic that was imported, and has a partition without a leader"));
     }
 
     private boolean hasHeartbeatFromElsewhere(ClusterLayout layout, ClusterStatus status) {
