@@ -77,7 +77,7 @@ final class DynamoDbAdministrationTest {
                         .timeToLiveDescription()
                         .attributeName())
                 .isEqualTo("expiresAt");
-        assertThat(administration.schema().current()).isEqualTo(2);
+        assertThat(administration.schema().current()).isEqualTo(3);
         assertThat(administration.schema().pending()).isEmpty();
         assertThat(administration.migrate()).as("nothing is left to do").isEmpty();
     }
@@ -297,7 +297,7 @@ final class DynamoDbAdministrationTest {
         client.putItem(request ->
                 request.tableName(table).item(new TableSchema(4, 3).toItem().attributes()));
         store.verify();
-        assertThat(administration.schema().current()).isEqualTo(3);
+        assertThat(administration.schema().current()).isEqualTo(4);
         assertThatThrownBy(administration::migrate)
                 .isInstanceOf(StoreException.SchemaMismatch.class)
                 .hasMessageContaining("newer build");
