@@ -104,7 +104,7 @@ class AssessCommandTest extends MigratingCluster {
         assertThat(report).content().contains("INCOMPLETE_ROW", "shelfmark assess");
         assertThat(report)
                 .content()
-                .contains("default is sufficient", "broker 1: about", "a month on demand", "no obstacles in Kafka");
+                .contains("manager is sufficient", "broker 1: about", "a month on demand", "no obstacles in Kafka");
     }
 
     @Test
