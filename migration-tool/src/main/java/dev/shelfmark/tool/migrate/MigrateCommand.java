@@ -17,7 +17,6 @@ import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.cluster.CutoverMarker;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
-import dev.shelfmark.tool.support.kafka.ClusterLayout.Topic;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -133,8 +132,10 @@ public final class MigrateCommand extends ToolCommand {
 
     private List<Obstacle> findObstacles(Migration run, List<BrokerFile> brokerFiles) {
         List<Obstacle> found = new ArrayList<>(Preflight.check(run, goal()));
-        if (found.stream().noneMatch(Preflight::preventsReading)
-                && run.kafka.layout().metadataTopic().filter(Topic::hasLeaders).isPresent()) {
+        // For another cluster's brokers, WRONG_STATE is the only obstacle, even if their topic cannot be read.
+        boolean mayRead = found.stream()
+                .noneMatch(each -> each.kind() == Obstacle.Kind.WRONG_STATE || Preflight.preventsReading(each));
+        if (mayRead && run.kafka.hasMetadataTopic()) {
             HiddenTopics.search(run).ifPresent(found::add);
         }
         boolean storeAnswers = found.stream().noneMatch(obstacle -> obstacle.kind() == Obstacle.Kind.STORE_UNUSABLE);

@@ -133,10 +133,10 @@ final class Preflight {
     }
 
     private static Obstacle unusable(StoreException failure) {
-        return Obstacle.error(
-                Kind.STORE_UNUSABLE,
-                String.valueOf(failure.getMessage()),
-                "The command needs the login of the schema's owner (--config), or an administrator's with --create-roles");
+        String cure = failure instanceof StoreException.SchemaMismatch
+                ? "Check that --config names the right database or table"
+                : "The command needs the login of the schema's owner (--config), or an administrator's with --create-roles";
+        return Obstacle.error(Kind.STORE_UNUSABLE, String.valueOf(failure.getMessage()), cure);
     }
 
     private static List<Obstacle> checkWithStore(Migration run, Goal wanted, ClusterLayout layout) {

@@ -125,6 +125,13 @@ class PreflightTest extends MigratingCluster {
     }
 
     @Test
+    void aSchemaOfAnotherReleaseIsBlamedOnTheDatabase() throws IOException {
+        shell.fail(new StoreException.SchemaMismatch("the schema is too old", null));
+
+        assertThat(migrate(CHECK).exits(1).out()).contains("the schema is too old", "the right database or table");
+    }
+
+    @Test
     void aTopicThatWasMigratedToAnotherDatabaseIsNamed() throws IOException {
         shell.brokers.write(1, "Shelfmark fence: ".getBytes(StandardCharsets.US_ASCII));
 

@@ -107,6 +107,29 @@ class SharedIdTest extends MigratingCluster {
         assertEveryCommandIsRefused();
     }
 
+    /** On DynamoDB, for example, a step is pending whenever the table's deletion protection is off. */
+    @Test
+    void initRefusesEvenIfAStepOfTheSchemaIsPending() {
+        migrate().exits(0);
+        tierInOther();
+        shell.provider.schemaVersion--;
+
+        assertRefused("init");
+    }
+
+    /** The login may not be allowed to read it, and that failure would hide the refusal. */
+    @Test
+    void aDryRunDoesNotReadTheOtherClustersMetadataTopic() {
+        migrate().exits(0);
+        tierInOther();
+        other.hidden.add("payments");
+        other.registered = new TreeMap<>(Map.of(0, true));
+        other.replicas = List.of(0);
+
+        assertRefused("migrate --dry-run");
+        assertThat(other.polled.get()).isZero();
+    }
+
     @Test
     void aPausedCatalogueIsNotVerifiedWithTheOtherCluster() {
         migrate().exits(0);

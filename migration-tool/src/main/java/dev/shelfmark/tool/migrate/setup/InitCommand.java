@@ -118,7 +118,7 @@ public final class InitCommand extends ToolCommand {
                 register(administration, confirmedByOperator());
                 askForSecondRun("no broker was contacted");
             } else {
-                if (administration.schema().pending().isEmpty()) {
+                if (administration.schema().current() > 0) {
                     new ClusterIdentity(target().store(), kafka)
                             .requireSameCluster(context().now());
                 }
