@@ -44,7 +44,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         usageHelpAutoWidth = true,
         description =
-                "Builds the same catalogue in a real __remote_log_metadata topic and in PostgreSQL, lets Kafka's default and"
+                "Builds the same catalogue in a real __remote_log_metadata topic and in PostgreSQL, lets Kafka's own manager and"
                         + " Shelfmark answer from it inside starting brokers, checks every answer, and prints the times.")
 public final class Bench implements Callable<Integer> {
 
@@ -274,7 +274,7 @@ public final class Bench implements Callable<Integer> {
                 Audits.measure(database, layout, directory, into);
             }
             for (int round = 1; round <= series.rounds(); round++) {
-                step("measure Kafka's default, round " + round);
+                step("measure Kafka's own manager, round " + round);
                 measure(layout, series, directory, kafkasDefault(kafka), into::kafka);
                 step("measure Shelfmark, round " + round);
                 measure(layout, series, directory, shelfmark(database, kafka, layout), into::shelfmark);
@@ -337,7 +337,7 @@ public final class Bench implements Callable<Integer> {
                                 "select pg_total_relation_size('shelfmark.segment')::float8 / count(*) from shelfmark.segment"));
     }
 
-    /** Lets the plugin use an imported catalogue without a cutover, which would lock Kafka's default out. */
+    /** Lets the plugin use an imported catalogue without a cutover, which would lock Kafka's own manager out. */
     static void declareReady(JdbcCatalogue database, TestCluster kafka) {
         try (StoreAdministration administration = database.administration()) {
             long revision =
@@ -394,7 +394,7 @@ public final class Bench implements Callable<Integer> {
         probe.put(ManagerMeasurement.WRITE_SECONDS, Integer.toString(series.writeSeconds()));
         probe.put(ManagerMeasurement.DELETED_SEGMENTS, Integer.toString(series.deletedSegments()));
         TestCluster.Builder broker = TestCluster.builder()
-                // More than twice what Kafka's default needs.
+                // More than twice what Kafka's own manager needs.
                 .asInProduction(Math.max(1024, layout.liveSegments() * 1_600 / (1024 * 1024)))
                 .jvmOption("-XX:-ExplicitGCInvokesConcurrent")
                 // As in a broker that has run for a while. The first use of a page can cost more than what is measured.

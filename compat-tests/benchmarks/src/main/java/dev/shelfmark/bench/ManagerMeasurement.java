@@ -41,7 +41,7 @@ final class ManagerMeasurement {
     /** The prefix of the settings that are passed to the manager. */
     static final String MANAGER = "manager.";
 
-    /** The plugin's class path; without it Kafka's default is measured. */
+    /** The plugin's class path; without it Kafka's own manager is measured. */
     static final String PLUGIN = "plugin";
 
     static final String PARTITIONS = "partitions";
@@ -51,7 +51,7 @@ final class ManagerMeasurement {
     static final String WRITE_SECONDS = "write.seconds";
     static final String DELETED_SEGMENTS = "deleted.segments";
 
-    /** The row in which Shelfmark's import stands beside the time that Kafka's default needs to read the same topic. */
+    /** The row in which Shelfmark's import stands beside the time that Kafka's own manager needs to read the same topic. */
     static final String IMPORT_ROW = "import, beside Kafka's replay, s";
 
     /** How many uploads are reported together before a deletion. */

@@ -33,7 +33,7 @@ final class Results {
         return new Results(kafka, shelfmark, heading + ": ");
     }
 
-    /** Adds a value of Kafka's default. */
+    /** Adds a value of Kafka's own manager. */
     void kafka(String row, double value) {
         add(kafka, "Kafka", row, value);
     }

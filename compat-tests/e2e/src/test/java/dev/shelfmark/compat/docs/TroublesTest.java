@@ -33,7 +33,7 @@ class TroublesTest {
 
     /** Errors must not contain internal request names, class names or stack traces. */
     private static final Pattern INTERNAL =
-            Pattern.compile("(?m)^\\s+at |Exception|verify failed|claim of|put\\.cluster|StoreException|org\\.|dev\\.");
+            Pattern.compile("(?m)^\\s+at |Exception|verify failed|claim of|cluster\\.put|StoreException|org\\.|dev\\.");
 
     @TempDir
     static Path directory;

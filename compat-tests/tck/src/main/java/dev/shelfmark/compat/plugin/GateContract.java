@@ -72,7 +72,7 @@ public abstract class GateContract extends PluginContract {
     }
 
     @Test
-    @DisplayName("The plugin is closed for an unknown, importing or recovering cluster, and notices each change")
+    @DisplayName("The plugin is paused for an unknown, importing or recovering cluster, and notices each change")
     void clusterStates() throws Exception {
         cluster = newClusterId();
         CatalogueRemoteLogMetadataManager manager = start(1, Map.of());
@@ -114,7 +114,7 @@ public abstract class GateContract extends PluginContract {
                 .orElseThrow();
     }
 
-    /** Returns why broker 1 has paused the cluster, or else why one of its processes stays closed. */
+    /** Returns why broker 1 has paused the cluster, or else why one of its processes stays paused. */
     private Optional<Refusal> refusal(CatalogueStore in) {
         return in.coordination(cluster)
                 .map(coordination -> coordination.broker(1))
@@ -360,7 +360,7 @@ public abstract class GateContract extends PluginContract {
     }
 
     @Test
-    @DisplayName("A damaged or foreign checkpoint file keeps the plugin closed until it is removed")
+    @DisplayName("A damaged or foreign checkpoint file keeps the plugin paused until it is removed")
     void badFile() throws Exception {
         broker(1, onDisk).close();
         awaitFile(CHECKPOINT, "source-of-truth catalogue");
