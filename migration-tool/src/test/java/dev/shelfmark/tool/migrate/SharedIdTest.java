@@ -248,6 +248,21 @@ class SharedIdTest extends MigratingCluster {
         assertThat(partitions()).allMatch(partition -> partition.liveSegments() == 0);
     }
 
+    /** The way out that docs/guides/lifecycle.md gives a cluster that came back with Kafka's own manager. */
+    @Test
+    void aClusterThatHasLostItsDisksCanBeginAgainInAnEmptyDatabase() throws IOException {
+        Path bucket = Files.createDirectory(directory.resolve("bucket"));
+        shell.brokers = other;
+        writeMetadataInOther();
+
+        shell.runConfigured("upgrade-schema").exits(0);
+        shell.runConfigured("repair --yes --trust-bucket --bucket " + bucket + BROKERS)
+                .exits(0);
+
+        assertThat(now().state()).isEqualTo(ClusterState.READY);
+        assertThat(marked()).hasSize(3);
+    }
+
     @Test
     void aTopicThatWasReplacedOutlastsAnInterruptedRollback() {
         migrate().exits(0);
