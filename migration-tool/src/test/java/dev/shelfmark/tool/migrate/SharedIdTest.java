@@ -112,7 +112,7 @@ class SharedIdTest extends MigratingCluster {
     void initRefusesEvenIfAStepOfTheSchemaIsPending() {
         migrate().exits(0);
         tierInOther();
-        shell.provider.schemaVersion--;
+        shell.provider.schemaVersion = 1;
 
         assertRefused("init");
     }
