@@ -32,7 +32,7 @@ final class Cutover implements Switchover.Work {
 
     private final Migration run;
     private final SkippedEvents skipped;
-    private final Set<String> garbage;
+    private final Set<String> positionsToSkip;
     private final Supplier<@Nullable BucketComparison> bucket;
     private final HiddenTopics hidden;
     private final EventDecoder decoder;
@@ -45,21 +45,25 @@ final class Cutover implements Switchover.Work {
     /**
      * Prepares a cutover without changing anything.
      *
-     * @param garbage the unreadable records to skip, each as "partition:offset"
+     * @param positionsToSkip the unreadable records to skip, each as "partition:offset"
      * @param bucket opens the bucket in which to look for missing records, or returns null if none is configured
      */
-    Cutover(Migration run, SkippedEvents skipped, Set<String> garbage, Supplier<@Nullable BucketComparison> bucket) {
+    Cutover(
+            Migration run,
+            SkippedEvents skipped,
+            Set<String> positionsToSkip,
+            Supplier<@Nullable BucketComparison> bucket) {
         this.run = run;
         this.bucket = bucket;
         this.skipped = skipped;
-        this.garbage = garbage;
+        this.positionsToSkip = positionsToSkip;
         this.hidden = new HiddenTopics(run);
         this.decoder = new EventDecoder(this::skips, hidden::observe);
     }
 
     private boolean skips(MetadataRecord unreadable) {
         if (!CutoverMarker.is(unreadable)) {
-            return garbage.contains(unreadable.partition() + ":" + unreadable.offset());
+            return positionsToSkip.contains(unreadable.partition() + ":" + unreadable.offset());
         }
         if (run.state.record().state() != ClusterState.DRAINING_TO_READY) {
             throw CommandException.refused(run.topic.outdated(run.recovery()).text());

@@ -76,7 +76,7 @@ public final class MigrateCommand extends ToolCommand {
             paramLabel = "PARTITION:OFFSET",
             split = ",",
             description = "Skip this record of the topic if it cannot be read.")
-    private Set<String> garbage = new TreeSet<>();
+    private Set<String> positionsToSkip = new TreeSet<>();
 
     @Option(
             names = "--skipped-events",
@@ -87,11 +87,11 @@ public final class MigrateCommand extends ToolCommand {
 
     @Override
     protected void run() {
-        if (!garbage.stream().allMatch(record -> record.matches("\\d+:\\d+"))) {
+        if (!positionsToSkip.stream().allMatch(record -> record.matches("\\d+:\\d+"))) {
             throw CommandException.usage("--skip-record takes PARTITION:OFFSET, such as 7:1042");
         }
         if (skippedEvents != null) {
-            new ResultFile("--skipped-events", skippedEvents);
+            ResultFile.requireWritable("--skipped-events", skippedEvents);
         }
         options.validate();
         if (!importOnly) {
@@ -99,7 +99,7 @@ public final class MigrateCommand extends ToolCommand {
         }
         // Kafka's client connects in the background, while the store is opened and its schema is read.
         try (Brokers kafka = context().brokers().connect(options.brokers.required())) {
-            if (options.check) {
+            if (options.dryRun) {
                 Migration run = newRun(kafka);
                 exitWith(CheckResult.print(findObstacles(run, readBrokerFiles(run)), run, out()));
                 return;
@@ -113,7 +113,7 @@ public final class MigrateCommand extends ToolCommand {
             if (run.state.record().state() == ClusterState.IMPORTING) {
                 requireUsable(run, brokerFiles);
             }
-            migrate(run, new Cutover(run, skipped, garbage, () -> BucketComparison.ofFile(command, context())));
+            migrate(run, new Cutover(run, skipped, positionsToSkip, () -> BucketComparison.ofFile(command, context())));
         }
     }
 

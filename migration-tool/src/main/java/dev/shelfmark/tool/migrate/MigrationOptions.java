@@ -26,7 +26,7 @@ final class MigrationOptions {
             names = "--dry-run",
             description = "Only check for obstacles, without changing anything. The exit code is 1 if an obstacle"
                     + " would stop the command.")
-    boolean check;
+    boolean dryRun;
 
     @Option(
             names = "--yes",
@@ -93,7 +93,7 @@ final class MigrationOptions {
 
     /** Fails early if the last step will need the operator's confirmation, but there is no terminal on which to ask. */
     void requireAnswer(ToolContext context) {
-        if (!check && !yes && !prepareOnly && context.keyboard().isEmpty()) {
+        if (!dryRun && !yes && !prepareOnly && context.keyboard().isEmpty()) {
             throw CommandException.usage(
                     "there is no terminal on which to confirm the last step. Give --yes to confirm it in"
                             + " advance, or --prepare-only to stop before it");
@@ -104,7 +104,7 @@ final class MigrationOptions {
         if (yes && prepareOnly) {
             throw CommandException.usage("give either --yes or --prepare-only");
         }
-        if (!check && !output.isTable()) {
+        if (!dryRun && !output.isTable()) {
             throw CommandException.usage("--output needs --dry-run");
         }
         output.require(Obstacles.COLUMNS);

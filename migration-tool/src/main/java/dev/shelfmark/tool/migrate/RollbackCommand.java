@@ -58,7 +58,7 @@ public final class RollbackCommand extends ToolCommand {
                         .or(() -> ExpectedPartitions.of(kafka))
                         .ifPresent(this::useExpectedPartitions);
             }
-            if (options.check) {
+            if (options.dryRun) {
                 exitWith(CheckResult.print(Preflight.check(run, Goal.ROLLBACK), run, out()));
                 return;
             }

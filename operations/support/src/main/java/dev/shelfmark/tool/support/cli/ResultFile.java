@@ -33,6 +33,11 @@ public record ResultFile(String option, Path file) {
     }
 
     public ResultFile {
+        requireWritable(option, file);
+    }
+
+    /** Fails unless the file is a regular one that can be written, or can be created. */
+    public static void requireWritable(String option, Path file) {
         if (Files.isDirectory(file)) {
             throw CommandException.usage(option + ": " + file + " is a directory; give the path of a file");
         }
