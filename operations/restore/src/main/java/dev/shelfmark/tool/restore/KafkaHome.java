@@ -17,6 +17,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -37,6 +39,14 @@ final class KafkaHome {
     /** Options for agents and JMX. They may listen on a port, which the command's own JVM is already using. */
     private static final Pattern NOT_PASSED_ON =
             Pattern.compile("-(agentlib|agentpath|javaagent):.*|-Dcom\\.sun\\.management\\..*");
+
+    /**
+     * What we repeat of the second JVM's output, in which a plugin may log its secrets: an error whose message comes
+     * from Java itself, or else only the type of the exception that has ended the process.
+     */
+    private static final Pattern CRASH = Pattern.compile(
+            "java\\.lang\\.(NoClassDefFound|NoSuchMethod|NoSuchField|UnsupportedClassVersion|OutOfMemory)Error.*"
+                    + "|(?<=^Exception in thread \"main\" )[\\w.$]+");
 
     private final Path libs;
     private final List<String> javaOptions;
@@ -75,11 +85,10 @@ final class KafkaHome {
      * @throws CommandException if the process fails or takes too long, or if the command is stopped
      */
     void write(NodeWriter.Job job, BooleanSupplier stopped) throws IOException {
-        // The output is discarded, because a plugin may log its secrets.
-        Process process = new ProcessBuilder(command())
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .start();
+        Process process =
+                new ProcessBuilder(command()).redirectErrorStream(true).start();
+        CompletableFuture<String> crash = CompletableFuture.supplyAsync(
+                () -> crashIn(process.inputReader().lines()), task -> new Thread(task, "node-writer-output").start());
         try {
             send(job, process);
             Deadline.in(LIMIT).await(() -> !process.isAlive() || stopped.getAsBoolean());
@@ -90,18 +99,31 @@ final class KafkaHome {
                                 : "the directories were not written within an hour; check the connection to the remote storage");
             }
         } finally {
-            process.destroyForcibly().onExit().join();
+            // Process.destroyForcibly would also close the output, whose end may not have been read yet.
+            process.toHandle().destroyForcibly();
+            process.onExit().join();
         }
         if (process.exitValue() != 0) {
             Path file = Path.of(job.directory(), NodeWriter.FAILURE);
             String reason = Files.exists(file)
                     ? Files.readString(file)
                     : "Java exited with code " + process.exitValue() + " when it ran the jars in " + libs
+                            + crash.exceptionally(unreadable -> "")
+                                    .completeOnTimeout("", 10, TimeUnit.SECONDS)
+                                    .join()
                             + "; check that installation";
             throw process.exitValue() == ExitCode.STORAGE.code()
                     ? CommandException.storage(reason, new IOException(reason))
                     : CommandException.usage(reason);
         }
+    }
+
+    /** Returns the last crash that the output reports, in parentheses, or an empty text if it reports none. */
+    static String crashIn(Stream<String> output) {
+        return output.map(CRASH::matcher)
+                .filter(Matcher::find)
+                .map(found -> " (" + found.group() + ")")
+                .reduce("", (earlier, later) -> later);
     }
 
     private static void send(NodeWriter.Job job, Process process) throws IOException {

@@ -128,7 +128,8 @@ class RestoreClusterCommandTest {
 
     @Test
     void unsupportedOrBrokenKafkaIsRefused() throws IOException {
-        assertThat(run("--yes").exits(2).err()).contains("check that installation");
+        assertThat(run("--yes").exits(2).err())
+                .contains("(java.lang.NoClassDefFoundError: ", "check that installation");
         Files.move(jar, jar.resolveSibling("kafka-metadata-4.3.1.jar"));
         assertThat(run("--yes").exits(2).err()).hasLineCount(1).contains("has Kafka 4.3.1", "must start on Kafka 4.4");
     }
