@@ -116,7 +116,8 @@ final class ProbesTest extends WatchedTopic {
         assertThat(log()).containsOnlyOnce("no timestamps");
         assertThat(findings()).isEmpty();
         assertThat(gauge("topic_readable", TOPIC)).isEmpty();
-        assertThat(once(Manager.SHELFMARK, "check").notes()).anyMatch(note -> note.contains("no timestamps"));
+        assertThat(once(Manager.SHELFMARK, "check").notes())
+                .anyMatch(note -> note.contains("no timestamps") && note.contains("delete those records again"));
     }
 
     @Test

@@ -125,7 +125,9 @@ public final class ReadCheck {
     /** Returns the note for a topic in which not even the first tiered record was found. */
     public static String cannotProbe(ReadProbe probe) {
         return "cannot tell whether the tiered records of " + probe.partition().topic()
-                + " can be read, because the leader finds none by timestamp. They may have no timestamps";
+                + " can be read, because the leader finds none by timestamp. They may have no timestamps. If"
+                + " consumers are stuck at the start of a partition whose records you have deleted, delete those"
+                + " records again";
     }
 
     /** Returns the finding for a probe that has timed out, or whose failure has been confirmed. */
