@@ -29,7 +29,9 @@ final class Estimates {
 
     private static final long HARMLESS_EVENTS = 1_000_000;
 
-    private static final long POSTGRES_BYTES_PER_SEGMENT = 308;
+    /** For a segment that a broker has written, whose updates leave free space behind. An imported one takes less. */
+    private static final long POSTGRES_BYTES_PER_SEGMENT = 474;
+
     private static final long POSTGRES_HISTORY_BYTES_PER_SEGMENT = 4 * 157;
     private static final long CONNECTIONS_PER_BROKER = 10;
 
