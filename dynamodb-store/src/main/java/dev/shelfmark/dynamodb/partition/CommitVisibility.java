@@ -27,15 +27,17 @@ final class CommitVisibility {
 
     private final SummaryItem summary;
     private final Consumer<SegmentRecord> segments;
-    /** The items that are not segments, by sort key, so that an item found twice keeps only its later values. */
+
+    /** The items with highest offsets from all commits, by sort key. An item found twice keeps its later values. */
     private final Map<String, Item> highestItems = new HashMap<>();
 
-    private final Set<UUID> deleted = new HashSet<>();
-    /** A set rather than a count, because an item that moves up in the index during the query may be found twice. */
-    private final Set<UUID> live = new HashSet<>();
+    // What the index has shown of the last commit. These are sets rather than counts, because an item that moves up in
+    // the index during the query may be found twice.
+    private final Set<UUID> seenLive = new HashSet<>();
+    private final Set<UUID> seenDeleted = new HashSet<>();
+    private final Set<String> seenHighest = new HashSet<>();
 
-    private final Set<String> highest = new HashSet<>();
-    private boolean later;
+    private boolean sawLaterCommit;
     private long removedAt;
 
     /**
@@ -50,12 +52,12 @@ final class CommitVisibility {
 
     void add(Item item) {
         long version = item.number(ItemKeys.VERSION);
-        later |= version > summary.version();
+        sawLaterCommit |= version > summary.version();
         boolean ofLastCommit = version > summary.from();
         if (SegmentItem.is(item)) {
             SegmentRecord segment = SegmentItem.parse(item);
             if (ofLastCommit) {
-                (segment.state().live() ? live : deleted).add(segment.segmentId());
+                (segment.state().live() ? seenLive : seenDeleted).add(segment.segmentId());
             }
             segments.accept(segment);
         } else {
@@ -64,7 +66,7 @@ final class CommitVisibility {
                 removedAt = version;
             }
             if (ofLastCommit) {
-                highest.add(item.sortKey());
+                seenHighest.add(item.sortKey());
             }
         }
     }
@@ -87,13 +89,13 @@ final class CommitVisibility {
     }
 
     boolean countsAgree() {
-        return !later && live.size() == summary.live() && highest.size() == summary.highest();
+        return !sawLaterCommit && seenLive.size() == summary.live() && seenHighest.size() == summary.highest();
     }
 
     /** Returns the segments that the last commit deleted, but whose deletion did not appear in the index. */
     Set<UUID> unseenDeletions() {
         Set<UUID> unseen = new HashSet<>(summary.deleted());
-        unseen.removeAll(deleted);
+        unseen.removeAll(seenDeleted);
         return unseen;
     }
 }

@@ -19,6 +19,7 @@ final class Excerpts {
                 .filter(SegmentRecord::finished)
                 .map(SegmentRecord::startOffset)
                 .toList();
+        // Each end reaches a margin of finished segments further into the log than the request does.
         long after = starts.stream()
                 .filter(start -> start > request.upTo())
                 .sorted()
@@ -31,6 +32,7 @@ final class Excerpts {
                 .reduce(Math::min)
                 .orElse(-1L);
         Set<SegmentRecord> segments = new LinkedHashSet<>();
+        // Both ends show how uploads and deletions progress, and an unfinished one may be stuck anywhere in between.
         for (SegmentRecord segment : all) {
             boolean isIncluded = segment.finished()
                     ? segment.startOffset() <= after
@@ -39,11 +41,13 @@ final class Excerpts {
                 segments.add(segment);
             }
         }
+        // The segments that have expired last show how far retention has got.
         all.stream()
                 .filter(segment -> !segment.state().live() && segment.startOffset() <= after)
                 .sorted(Comparator.comparingLong(SegmentRecord::startOffset).reversed())
                 .limit(Excerpt.MARGIN)
                 .forEach(segments::add);
+        // The latest changes show when anything last happened, wherever in the log that was.
         all.stream()
                 .sorted(Comparator.comparingLong(SegmentRecord::version).reversed())
                 .limit(Excerpt.MARGIN)

@@ -37,8 +37,12 @@ public record WriteRequest(
         if (event instanceof MetadataEvent.MarkSegments mark) {
             return "DELETE_SEGMENT_STARTED of " + mark.segmentIds().size() + " segments of " + partition;
         }
-        return event instanceof MetadataEvent.UpdateSegment update
-                ? update.state() + " of segment " + TextualId.of(update.segmentId()) + " of " + partition
-                : ((MetadataEvent.DeletePartition) event).state() + " of " + partition;
+        if (event instanceof MetadataEvent.UpdateSegment update) {
+            return update.state() + " of segment " + TextualId.of(update.segmentId()) + " of " + partition;
+        }
+        if (event instanceof MetadataEvent.DeletePartition deletion) {
+            return deletion.state() + " of " + partition;
+        }
+        return call + " of " + partition;
     }
 }

@@ -64,6 +64,17 @@ public final class FindingsTable implements AutoCloseable {
         }
     }
 
+    /**
+     * What findings must have in common to share a row.
+     *
+     * @param alone the finding itself, if it is to have a row of its own
+     */
+    private record RowKey(
+            FindingCause cause,
+            Outcome outcome,
+            boolean hasAction,
+            @Nullable Finding alone) {}
+
     private static final int MAX_RESETS = 20;
 
     private final Table<Row> rows;
@@ -90,19 +101,19 @@ public final class FindingsTable implements AutoCloseable {
 
     /** Adds the findings of one partition, together with what the command has done about each. */
     public void add(List<Finding> findings, Function<Finding, Outcome> result) {
-        Map<Object, List<Finding>> causes = new LinkedHashMap<>();
+        Map<RowKey, List<Finding>> groups = new LinkedHashMap<>();
         for (Finding finding : findings) {
             counts.merge(finding.cause(), 1L, Long::sum);
-            Object cause = rowPerSegment || finding.segmentId() == null
-                    ? finding
-                    : List.of(finding.cause(), result.apply(finding), finding.action() == null);
-            causes.computeIfAbsent(cause, unused -> new ArrayList<>()).add(finding);
+            boolean isAlone = rowPerSegment || finding.segmentId() == null;
+            RowKey key = new RowKey(
+                    finding.cause(), result.apply(finding), finding.action() != null, isAlone ? finding : null);
+            groups.computeIfAbsent(key, unused -> new ArrayList<>()).add(finding);
             if (movesConsumers(finding) && resets.size() < MAX_RESETS) {
                 resets.add(command(finding));
                 deletions.add(deleteRecordsCommand(finding));
             }
         }
-        causes.values().forEach(same -> print(same, result.apply(same.get(0))));
+        groups.forEach((key, same) -> print(same, key.outcome()));
     }
 
     private void print(List<Finding> same, Outcome result) {

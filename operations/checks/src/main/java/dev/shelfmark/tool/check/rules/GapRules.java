@@ -136,14 +136,17 @@ public final class GapRules {
      * consumers past the gap.
      */
     private static boolean isProvedLost(PartitionSnapshot snapshot, SegmentCoverage coverage, Finding gap) {
-        return gap.cause() != FindingCause.ONLY_LOCAL
-                && snapshot.hasLeaderOffsets()
-                && snapshot.areObjectsDecidable()
-                && snapshot.decidableObjects().stream()
-                        .filter(objects -> !coverage.contains(objects.id()))
-                        .noneMatch(objects -> mayHoldRecordsOf(gap, objects, snapshot));
+        boolean leaderLacksRecords = snapshot.hasLeaderOffsets() && gap.cause() != FindingCause.ONLY_LOCAL;
+        if (!leaderLacksRecords || !snapshot.areObjectsDecidable()) {
+            return false;
+        }
+        // The gap is what the readable segments leave open, so only the bucket's other segments could fill it.
+        return snapshot.decidableObjects().stream()
+                .filter(objects -> !coverage.contains(objects.id()))
+                .noneMatch(objects -> mayHoldRecordsOf(gap, objects, snapshot));
     }
 
+    /** The objects' own description or their row gives their offsets. Without either, they may hold any records. */
     private static boolean mayHoldRecordsOf(Finding gap, SegmentObjects objects, PartitionSnapshot snapshot) {
         SegmentRecord segment =
                 objects.row(snapshot.now()).orElse(snapshot.rows().find(objects.id()));
