@@ -336,14 +336,15 @@ final class StandstillTest extends TieredCluster {
     }
 
     @Test
-    void stateAndTheGuideGiveTheSameFirstStepAfterARestore() throws IOException {
+    void stateLeadsToTheGuidesFirstStepAfterARestore() throws IOException {
         QuarantinedPartition behind =
                 new QuarantinedPartition(orders.key(), TOPIC, Quarantine.lostCommits(3_000_000_000L));
         report(1, BrokerStatus.of(ID).withQuarantine(new QuarantineNotice(List.of(behind), 0, 0)));
-        String step = "shelfmark state set CLUSTER recovering --yes --note recovery";
 
-        assertThat(Path.of("../docs/guides/recovery.md")).content().contains(step);
-        assertThat(shell.runConfigured("state").err()).contains(step.replace("CLUSTER", Shell.CLUSTER));
+        assertThat(shell.runConfigured("state").err()).contains("docs/guides/recovery.md#pause-tiered-storage");
+        assertThat(Path.of("../docs/guides/recovery.md"))
+                .content()
+                .containsSubsequence("## Pause tiered storage", "shelfmark state set CLUSTER recovering", "\n## ");
     }
 
     @Test

@@ -138,7 +138,7 @@ public final class ClusterStatus {
     }
 
     public QuarantineStatus quarantines() {
-        return new QuarantineStatus(clusterId, coordination().orElse(null));
+        return new QuarantineStatus(coordination().orElse(null));
     }
 
     /**

@@ -36,17 +36,16 @@ public final class NextSteps {
             "if 'shelfmark rollback' is no longer running, run it again to finish the rollback, or"
                     + " run 'shelfmark migrate' to stay with the catalogue";
 
-    private NextSteps() {}
-
     /**
-     * Returns what ends a quarantine. A broker cannot tell a restored backup from a failover, and after a restore the
-     * partitions without a quarantine may be out of date too, so only a recovery of all of them will do.
+     * A broker cannot tell a restored backup from a failover, and after a restore the partitions without a quarantine may
+     * be out of date too, so only a recovery of all of them will do. The command that pauses the cluster is left to the
+     * guide, because the quarantine may be that of a second cluster with the same id.
      */
-    public static String forQuarantine(String clusterId) {
-        return "run 'shelfmark repair'. However, if the database was restored from a backup, first pause tiered storage with"
-                + " 'shelfmark state set " + clusterId
-                + " recovering --yes --note recovery', and follow docs/guides/recovery.md";
-    }
+    public static final String FOR_QUARANTINE =
+            "run 'shelfmark repair'. However, if the database was restored from a backup, recover the whole catalogue"
+                    + " instead (docs/guides/recovery.md#pause-tiered-storage)";
+
+    private NextSteps() {}
 
     /** Returns a step with a capital letter and a full stop. */
     public static String asSentence(String step) {

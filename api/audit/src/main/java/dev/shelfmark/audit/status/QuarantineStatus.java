@@ -25,14 +25,12 @@ public final class QuarantineStatus {
 
     private static final int EXAMPLES = 5;
 
-    private final String clusterId;
     private final @Nullable CoordinationState coordination;
     private final Map<PartitionKey, Set<Quarantine>> named = new LinkedHashMap<>();
     private final Map<PartitionKey, String> topicNames = new HashMap<>();
     private int omitted;
 
-    QuarantineStatus(String clusterId, @Nullable CoordinationState coordination) {
-        this.clusterId = clusterId;
+    QuarantineStatus(@Nullable CoordinationState coordination) {
         this.coordination = coordination;
         if (coordination != null) {
             coordination.quarantines().forEach(this::add);
@@ -127,8 +125,8 @@ public final class QuarantineStatus {
     }
 
     private Optional<Problem> quarantined(String which) {
-        return Optional.of(Problem.of(
-                Problem.Kind.QUARANTINED, "brokers have quarantined " + which, NextSteps.forQuarantine(clusterId)));
+        return Optional.of(
+                Problem.of(Problem.Kind.QUARANTINED, "brokers have quarantined " + which, NextSteps.FOR_QUARANTINE));
     }
 
     /** Describes the causes of a partition's quarantines, without a full stop. */

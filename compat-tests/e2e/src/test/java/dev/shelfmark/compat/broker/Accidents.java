@@ -298,10 +298,10 @@ final class Accidents {
                     Set.of("OUTDATED_ROWS", "GAP", "UNREADABLE_TOPIC"),
                     Accidents::restoreOldBackup,
                     (watched, topic) -> {
-                        String pause =
-                                "state set " + watched.cluster().clusterId() + " recovering --yes --note recovery";
-                        assertThat(watched.operate("state")).containsIgnoringWhitespaces(pause);
-                        watched.operate(pause);
+                        assertThat(watched.operate("state"))
+                                .containsIgnoringWhitespaces("docs/guides/recovery.md#pause-tiered-storage");
+                        watched.operate(
+                                "state set " + watched.cluster().clusterId() + " recovering --yes --note recovery");
                         watched.mend("repair");
                     }));
 

@@ -85,7 +85,7 @@ record CatalogueStatus(
                         .add(key.partition());
             }
         }
-        String next = NextSteps.asSentence(NextSteps.forQuarantine(status.clusterId()));
+        String next = NextSteps.asSentence(NextSteps.FOR_QUARANTINE);
         List<Statement> statements = new ArrayList<>();
         byCause.forEach((cause, partitions) -> {
             String text = name(partitions) + ", because " + cause

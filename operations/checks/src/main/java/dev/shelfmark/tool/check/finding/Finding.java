@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.check.finding;
 
-import dev.shelfmark.audit.status.NextSteps;
 import dev.shelfmark.audit.status.QuarantineStatus;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
@@ -116,8 +115,7 @@ public record Finding(
 
     /** Returns a single finding that covers all of a partition's quarantines. */
     public static Finding ofQuarantines(Place place, List<Quarantine> quarantines) {
-        return of(FindingCause.QUARANTINED, place, QuarantineStatus.describe(quarantines))
-                .withAdvice(NextSteps.asSentence(NextSteps.forQuarantine(place.clusterId())));
+        return of(FindingCause.QUARANTINED, place, QuarantineStatus.describe(quarantines));
     }
 
     /** Whether the objects are at fault rather than the row, so that {@code --rewrite} cannot help. */

@@ -35,7 +35,7 @@ public enum FindingType {
     QUARANTINED(
             "A partition is quarantined, so brokers have paused its uploads, remote deletions and"
                     + " reads of tiered data. Other partitions are not affected.",
-            NextSteps.asSentence(NextSteps.forQuarantine("CLUSTER"))),
+            NextSteps.asSentence(NextSteps.FOR_QUARANTINE)),
     DAMAGED_ROW(
             "A segment's row is unreadable or contradicts the segment, so lookups in its" + " partition may fail.",
             "A repair can rewrite the row from the segment's objects. However, if a newer release of"
