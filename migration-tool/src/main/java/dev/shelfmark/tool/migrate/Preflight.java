@@ -65,19 +65,31 @@ final class Preflight {
 
     /**
      * Fails if the store's schema is older than this build needs, if the catalogue is another cluster's, if brokers refuse
-     * the catalogue, or if a ready cluster has partitions in quarantine.
+     * the catalogue, or if a ready cluster has partitions in quarantine. A second cluster is not looked for during a drain,
+     * which must end even if somebody has forgotten a copy.
      */
     static void requireUsableStore(Migration run) {
         SchemaStatus schema = run.administration.schema();
-        Optional<Obstacle> obstacle = schema.pending().isEmpty()
-                ? otherCluster(run).or(() -> refusalOfBrokers(run))
-                : Optional.of(outdated(schema));
+        if (!schema.pending().isEmpty()) {
+            Obstacles.requireNone(List.of(outdated(schema)), run.progress);
+        }
+        boolean isDraining = run.state.stored().filter(ClusterState::draining).isPresent();
+        Optional<Obstacle> obstacle = (isDraining ? Optional.<Obstacle>empty() : secondCluster(run))
+                .or(() -> otherCluster(run))
+                .or(() -> refusalOfBrokers(run));
         Obstacles.requireNone(obstacle.stream().toList(), run.progress);
     }
 
     /** Fails if the metadata topic is another cluster's. A run that continues an interrupted one skips the other checks. */
     static void requireOwnTopic(Migration run) {
         Obstacles.requireNone(otherTopic(run).stream().toList(), run.progress);
+    }
+
+    /** Returns an obstacle while a second cluster uses the catalogue. */
+    static Optional<Obstacle> secondCluster(Migration run) {
+        return run.identity
+                .signOfSecondCluster(run.context.now())
+                .map(sign -> Obstacle.error(Kind.WRONG_STATE, sign, ClusterIdentity.ADVICE_FOR_RUNNING_CLUSTERS));
     }
 
     private static Optional<Obstacle> otherCluster(Migration run) {
@@ -145,15 +157,17 @@ final class Preflight {
             // 'migrate' creates the schema.
             return new Preflight(run, wanted).checkCluster(layout, null);
         }
+        Optional<Obstacle> otherCluster = schema.current() == schema.supported()
+                ? secondCluster(run).or(() -> otherCluster(run))
+                : Optional.empty();
+        if (otherCluster.isPresent()) {
+            // The advice of any further obstacle could harm one of the two clusters.
+            return List.of(otherCluster.get());
+        }
         if (!schema.pending().isEmpty()) {
             List<Obstacle> found = new ArrayList<>(List.of(outdated(schema)));
             found.addAll(new KafkaRules(layout, wanted, run.options).evaluate());
             return found;
-        }
-        Optional<Obstacle> otherCluster = otherCluster(run);
-        if (otherCluster.isPresent()) {
-            // The advice of any further obstacle could harm one of the two clusters.
-            return List.of(otherCluster.get());
         }
         ClusterRecord record = run.administration.cluster(run.clusterId).orElse(null);
         boolean migrated = record != null && record.state() == ClusterState.READY && !record.registeredAsNew();
@@ -176,6 +190,10 @@ final class Preflight {
             found.add(unusable(e));
         }
         refusalOfBrokers(run).ifPresent(found::add);
+        run.identity
+                .whyCopyMayGoUnnoticed(run.context.now())
+                .ifPresent(why -> found.add(
+                        Obstacle.warning(Kind.NOT_TRIED, why, "Make sure that you have given the original's address")));
     }
 
     /**

@@ -5,6 +5,7 @@ import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
 import java.time.Duration;
@@ -117,7 +118,18 @@ final class Switchover {
                 run.state.requireUnchangedRecord();
                 objections = brokers.objections(run.state.record());
             } while (!objections.isEmpty() && !deadline.passed());
-            return objections.isEmpty() || route.to() == ClusterState.BRIDGED
+            // A copy's command may have begun while the original was down, and the original's brokers would now agree.
+            if (objections.isEmpty()) {
+                run.identity.requireNoSecondCluster(run.context.now());
+                return List.of();
+            }
+            // A broker that is being restarted can look like a second cluster, so here the sign is only a reason to
+            // wait.
+            Optional<Obstacle> secondCluster = Preflight.secondCluster(run);
+            if (secondCluster.isPresent()) {
+                return List.of("waiting: " + secondCluster.get().text());
+            }
+            return route.to() == ClusterState.BRIDGED
                     ? objections.values().stream()
                             .map(objection -> "waiting: " + objection)
                             .toList()

@@ -217,7 +217,7 @@ public final class ClusterStatus {
     }
 
     /** The coordination state; empty also if it cannot be parsed, which counts as a refusal. */
-    Optional<CoordinationState> coordination() {
+    public Optional<CoordinationState> coordination() {
         return stored.coordination().value();
     }
 
@@ -233,7 +233,8 @@ public final class ClusterStatus {
         return stored.now();
     }
 
-    Instant storeTime() {
+    /** The time of this status by the store's clock, by which brokers date their heartbeats and notices. */
+    public Instant storeTime() {
         return stored.storeTime();
     }
 }

@@ -119,8 +119,9 @@ public final class InitCommand extends ToolCommand {
                 askForSecondRun("no broker was contacted");
             } else {
                 if (administration.schema().current() > 0) {
-                    new ClusterIdentity(target().store(), kafka)
-                            .requireSameCluster(context().now());
+                    ClusterIdentity identity = new ClusterIdentity(target().store(), kafka);
+                    identity.requireNoSecondCluster(context().now());
+                    identity.requireSameCluster(context().now());
                 }
                 NewCluster cluster = checkWithBrokers(kafka);
                 Optional<Integer> newTopic =

@@ -8,8 +8,10 @@ import dev.shelfmark.tool.check.run.ConsistencyChecker;
 import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import dev.shelfmark.tool.support.cli.Confirmation;
 import dev.shelfmark.tool.support.cli.ToolCommand;
+import dev.shelfmark.tool.support.cluster.ClusterIdentity;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
+import dev.shelfmark.tool.support.kafka.Brokers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -97,6 +99,9 @@ public final class RepairCommand extends ToolCommand {
         validate();
         BucketIndex.Depth depth = rewrite ? BucketIndex.Depth.EVERY_SEGMENT : options.depth();
         try (CheckSession session = new CheckSession(options, target(), context(), out(), progress())) {
+            if (!retire.isEmpty()) {
+                requireNoSecondCluster(session.brokers());
+            }
             ConsistencyChecker checker = session.connectForChanges();
             RepairPolicy policy = policy(checker.clusterId());
             BrokerWait brokerWait = new BrokerWait(wait, context()::requireRunning);
@@ -110,6 +115,18 @@ public final class RepairCommand extends ToolCommand {
             if (!hasExaminedMarker) {
                 exitWith(ExitCode.REFUSED.code());
             }
+        }
+    }
+
+    /**
+     * A copy's topics and logs differ from the original's, whose rows would therefore look dead. Other repairs may be urgent,
+     * so they go ahead even if somebody has forgotten a copy.
+     */
+    private void requireNoSecondCluster(@Nullable Brokers brokers) {
+        if (brokers != null) {
+            ClusterIdentity identity = new ClusterIdentity(target().store(), brokers);
+            identity.requireNoSecondCluster(context().now());
+            identity.whyCopyMayGoUnnoticed(context().now()).ifPresent(progress()::warning);
         }
     }
 

@@ -5,21 +5,37 @@ import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
+import dev.shelfmark.store.cluster.BrokerRegistration;
+import dev.shelfmark.store.cluster.ProcessRefusal;
+import dev.shelfmark.store.cluster.Refusal;
+import dev.shelfmark.tool.support.console.EscapingWriter;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.server.log.remote.storage.RemoteLogManagerConfig;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for evidence that the brokers are not the cluster that the catalogue describes, although they have its id. Topic
- * ids are random, so they tell most such clusters apart, but not a cluster from a copy of its disks.
+ * Looks for evidence that the brokers are not the cluster that the catalogue describes, although they have its id. There
+ * are two questions:
+ *
+ * <ol>
+ *   <li>Is a second cluster using the catalogue right now ({@link #signOfSecondCluster})? This also reveals a copy of the
+ *       disks, but does not say which of the two is the original. It therefore stops only the commands that can wait.
+ *   <li>Are the brokers' topics those of the catalogue ({@link #whyOtherCluster})? Topic ids are random, so they tell most
+ *       clusters apart, even if the original is stopped.
+ * </ol>
  */
 public record ClusterIdentity(CatalogueStore store, Brokers brokers) {
 
@@ -27,6 +43,122 @@ public record ClusterIdentity(CatalogueStore store, Brokers brokers) {
     public static final String ADVICE =
             "Two clusters may share this id, in which case each needs a database of its own."
                     + " Check the brokers' address and the database, and see docs/guides/lifecycle.md#two-clusters-with-the-same-id";
+
+    /**
+     * Follows a {@linkplain #signOfSecondCluster sign}. The process that the sign names may belong to either cluster, so
+     * the operator has to decide which one to stop.
+     */
+    public static final String ADVICE_FOR_RUNNING_CLUSTERS =
+            "Two clusters may share this id and this database. Find out which of them is the copy, and stop its brokers or"
+                    + " revoke their login. Give the copy a database of its own, both in its brokers' settings and in its"
+                    + " configuration file for this command (docs/guides/lifecycle.md#copy-a-cluster). This refusal ends five"
+                    + " minutes after the process has stopped, so if you have only replaced, removed or reconfigured a"
+                    + " broker, wait that long";
+
+    private static final Set<Refusal.Kind> PAUSES_OF_A_COPY =
+            Set.of(Refusal.Kind.DUPLICATE_BROKER, Refusal.Kind.FOREIGN_PROCESS, Refusal.Kind.OLDER_DISKS);
+
+    /** Fails if there is a {@linkplain #signOfSecondCluster sign of a second cluster}. */
+    public void requireNoSecondCluster(Instant now) {
+        signOfSecondCluster(now).ifPresent(sign -> {
+            throw CommandException.refused(sign + ". " + ADVICE_FOR_RUNNING_CLUSTERS);
+        });
+    }
+
+    /**
+     * Describes a process which shows that two running clusters use the catalogue. A broker that has just been replaced or
+     * removed looks the same, until its last heartbeat or notice expires.
+     */
+    public Optional<String> signOfSecondCluster(Instant now) {
+        ClusterStatus status = readStatus(now);
+        // Anybody with a broker's login can choose the name of a process.
+        return pausedCopy(status)
+                .or(() -> heartbeatFromElsewhere(currentHeartbeats(status)))
+                .map(EscapingWriter::oneLine);
+    }
+
+    /**
+     * Finds a process that has paused beside a running broker. The registration alone does not show that the broker runs,
+     * because a killed process leaves its registration behind, for example before its disks are restored from a snapshot.
+     */
+    private static Optional<String> pausedCopy(ClusterStatus status) {
+        for (BrokerHeartbeat beat : currentHeartbeats(status)) {
+            BrokerRegistration registered = status.coordination()
+                    .map(coordination -> coordination.broker(beat.brokerId()).registration())
+                    .orElse(BrokerRegistration.NONE);
+            ProcessRefusal notice = registered.refusal();
+            if (notice != null
+                    && notice.isCurrent(status.storeTime())
+                    && PAUSES_OF_A_COPY.contains(notice.refusal().kind())
+                    && registered.isRunning()
+                    && !registered.process().equals(notice.process())) {
+                return Optional.of("the process " + notice.process() + " claims to be broker " + beat.brokerId()
+                        + ", and has paused because the process " + registered.process()
+                        + " uses the catalogue as that broker");
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<String> heartbeatFromElsewhere(List<BrokerHeartbeat> heartbeats) {
+        if (heartbeats.isEmpty()) {
+            return Optional.empty();
+        }
+        Map<Integer, Boolean> registered = brokers.registeredBrokers();
+        // Kafka 3.9 does not list brokers that are down. Their replicas show them, but that takes a look at every
+        // topic.
+        Set<Integer> known = registered.keySet().containsAll(brokerIds(heartbeats))
+                ? registered.keySet()
+                : brokers.layout().knownBrokers();
+        Map<Integer, Config> settings = brokers.brokerSettings(activeAmong(heartbeats, registered));
+        for (BrokerHeartbeat beat : heartbeats) {
+            String user = "the process " + beat.process() + " uses the catalogue as broker " + beat.brokerId();
+            if (!known.contains(beat.brokerId())) {
+                return Optional.of(user + ", but this Kafka has no such broker");
+            }
+            if (namesKafkasOwnManager(settings.get(beat.brokerId()))) {
+                return Optional.of(user + ", but in this Kafka that broker runs without the plugin");
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean namesKafkasOwnManager(@Nullable Config settings) {
+        ConfigEntry manager = settings == null
+                ? null
+                : settings.get(RemoteLogManagerConfig.REMOTE_LOG_METADATA_MANAGER_CLASS_NAME_PROP);
+        return manager != null
+                && RemoteLogManagerConfig.DEFAULT_REMOTE_LOG_METADATA_MANAGER_CLASS_NAME.equals(manager.value());
+    }
+
+    /** Returns why {@link #signOfSecondCluster} would miss a copy that runs without the plugin; empty if it would not. */
+    public Optional<String> whyCopyMayGoUnnoticed(Instant now) {
+        List<BrokerHeartbeat> heartbeats = currentHeartbeats(readStatus(now));
+        Set<Integer> active = heartbeats.isEmpty() ? Set.of() : activeAmong(heartbeats, brokers.registeredBrokers());
+        return active.isEmpty() || !brokers.brokerSettings(active).isEmpty()
+                ? Optional.empty()
+                : Optional.of("the brokers' settings cannot be read, which takes DescribeConfigs on the cluster, so the"
+                        + " command cannot tell this cluster from a copy that runs without the plugin");
+    }
+
+    /** Other checks report heartbeats that cannot be read, and a repair must be able to go on without them. */
+    private static List<BrokerHeartbeat> currentHeartbeats(ClusterStatus status) {
+        return status.whyHeartbeatsAreUnknown().isEmpty() ? status.runningBrokers() : List.of();
+    }
+
+    private static Set<Integer> brokerIds(List<BrokerHeartbeat> heartbeats) {
+        return heartbeats.stream().map(BrokerHeartbeat::brokerId).collect(Collectors.toSet());
+    }
+
+    private static Set<Integer> activeAmong(List<BrokerHeartbeat> heartbeats, Map<Integer, Boolean> registered) {
+        return brokerIds(heartbeats).stream()
+                .filter(id -> registered.getOrDefault(id, false))
+                .collect(Collectors.toSet());
+    }
+
+    private ClusterStatus readStatus(Instant now) {
+        return ClusterStatus.read(store.administration(), brokers.clusterId(), now);
+    }
 
     /** Fails if the brokers are evidently {@linkplain #whyOtherCluster another cluster}. */
     public void requireSameCluster(Instant now) {
@@ -37,7 +169,8 @@ public record ClusterIdentity(CatalogueStore store, Brokers brokers) {
 
     /**
      * Returns why the brokers are evidently another cluster. It is not enough that they have none of the catalogue's
-     * topics, because that is also true of a cluster that has lost its disks.
+     * topics, because that is also true of a cluster that has lost its disks. A quarantine does not make a topic the
+     * catalogue's, because another cluster's brokers quarantine their own topics as soon as they reach the catalogue.
      */
     public Optional<String> whyOtherCluster(Instant now) {
         ClusterLayout layout = brokers.layout();
@@ -50,24 +183,23 @@ public record ClusterIdentity(CatalogueStore store, Brokers brokers) {
             }
             hasSegments |= partition.liveSegments() > 0;
         }
-        ClusterStatus status = ClusterStatus.read(store.administration(), brokers.clusterId(), now);
-        boolean sharesTopic = topics.stream().map(Uuid::toString).anyMatch(importedTopicIds()::contains)
-                || status.quarantines().namedPartitions().stream()
-                        .anyMatch(key -> topics.contains(KafkaMapping.uuid(key.topicId())));
-        return sharesTopic
+        boolean hasImportedTopic = topics.stream().map(Uuid::toString).anyMatch(importedTopicIds()::contains);
+        return hasImportedTopic
                 ? Optional.empty()
-                : signOfSecondCluster(layout, status, hasSegments)
-                        .map(sign -> "these brokers show no topic of the catalogue of cluster " + brokers.clusterId()
-                                + ", and " + sign);
+                : whyNotJustLostDisks(layout, readStatus(now), hasSegments)
+                        .map(why -> "these brokers show no topic of the catalogue of cluster " + brokers.clusterId()
+                                + ", and " + why);
     }
 
-    private Optional<String> signOfSecondCluster(ClusterLayout layout, ClusterStatus status, boolean hasSegments) {
+    private Optional<String> whyNotJustLostDisks(ClusterLayout layout, ClusterStatus status, boolean hasSegments) {
         if (status.refusals().hasDuplicateBroker()) {
             return Optional.of("two processes claim to be the same broker");
         }
-        if (status.whyHeartbeatsAreUnknown().isEmpty() && hasHeartbeatFromElsewhere(layout, status)) {
-            return Optional.of(
-                    "a broker that is unknown here, or runs without the plugin, has just used that catalogue");
+        Optional<String> heartbeat = heartbeatFromElsewhere(currentHeartbeats(status).stream()
+                .filter(beat -> beat.acknowledged() != null)
+                .toList());
+        if (heartbeat.isPresent()) {
+            return heartbeat.map(EscapingWriter::oneLine);
         }
         if (hasSegments
                 && layout.seesAllTopics()
@@ -81,20 +213,6 @@ public record ClusterIdentity(CatalogueStore store, Brokers brokers) {
                         ? whyOtherMetadataTopic()
                         : Optional.of(MetadataTopic.NAME
                                 + " is not the topic that was imported, and has a partition without a leader"));
-    }
-
-    private boolean hasHeartbeatFromElsewhere(ClusterLayout layout, ClusterStatus status) {
-        Set<Integer> withHeartbeat = status.runningBrokers().stream()
-                .filter(beat -> beat.acknowledged() != null)
-                .map(BrokerHeartbeat::brokerId)
-                .collect(Collectors.toSet());
-        return !layout.knownBrokers().containsAll(withHeartbeat)
-                || brokers.brokerSettings(withHeartbeat).values().stream()
-                        .map(settings ->
-                                settings.get(RemoteLogManagerConfig.REMOTE_LOG_METADATA_MANAGER_CLASS_NAME_PROP))
-                        .anyMatch(manager -> manager != null
-                                && RemoteLogManagerConfig.DEFAULT_REMOTE_LOG_METADATA_MANAGER_CLASS_NAME.equals(
-                                        manager.value()));
     }
 
     /**
