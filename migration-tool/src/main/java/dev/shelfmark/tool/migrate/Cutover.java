@@ -104,10 +104,6 @@ final class Cutover implements Switchover.Work {
     @Override
     public void finish() {
         if (resumed) {
-            // Only a marker shows that the interrupted run was given these brokers. Giving up ends the drain too.
-            if (reversible()) {
-                run.identity.requireNoSecondCluster(run.context.now());
-            }
             requireNoMissingOffsets();
         }
         try (BulkLoader loader = run.state.claim()) {

@@ -50,6 +50,8 @@ import picocli.CommandLine.Spec;
         },
         footer = {"", "Example:", "  shelfmark migrate --config owner.properties --bootstrap-server broker:9092"})
 public final class MigrateCommand extends ToolCommand {
+    private static final String ROLLBACK_ABANDONED = "shelfmark migrate: a rollback was abandoned";
+
     @Spec
     private CommandSpec command = CommandSpec.create();
 
@@ -216,7 +218,7 @@ public final class MigrateCommand extends ToolCommand {
                 switchover.move(work);
             }
             case READY -> {
-                run.state.restoreLongLease("shelfmark migrate: a rollback was abandoned");
+                run.state.restoreLongLease(ROLLBACK_ABANDONED);
                 // Check the brokers first. If they are still using the topic, the cluster's record is outdated, and
                 // writing a cutover marker would break their tiered storage.
                 switchover.confirmAgain();
@@ -256,6 +258,9 @@ public final class MigrateCommand extends ToolCommand {
             Preflight.requireOwnTopic(run);
             return;
         }
+        if (stored.isPresent() && !importOnly) {
+            abandonRollbackBesideSecondCluster(run);
+        }
         Preflight.require(run, goal());
         roles.createIfAsked(run.administration, progress()::line);
         // Run this even if the schema exists, because a killed run may have left it without its grants.
@@ -276,6 +281,16 @@ public final class MigrateCommand extends ToolCommand {
             BrokerInstructions.print(target(), out());
             progress()
                     .note("do not restart any broker with these settings until 'shelfmark" + " migrate' tells you to");
+        }
+    }
+
+    /** A second cluster stops this command, but must not leave the brokers on the short lease of an interrupted rollback. */
+    private void abandonRollbackBesideSecondCluster(Migration run) {
+        if (run.state.record().preparingRollback()
+                && Preflight.secondCluster(run).isPresent()) {
+            Preflight.requireUsableStore(run);
+            run.state.restoreLongLease(ROLLBACK_ABANDONED);
+            run.identity.requireNoSecondCluster(context().now());
         }
     }
 

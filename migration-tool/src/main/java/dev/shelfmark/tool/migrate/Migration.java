@@ -108,6 +108,9 @@ final class Migration {
         String first = "";
         if (administration.schema().current() == 0) {
             first = "run 'shelfmark upgrade-schema', ";
+        } else if (identity.signOfSecondCluster(context.now()).isPresent()) {
+            return "first stop the second cluster that uses this database"
+                    + " (docs/guides/lifecycle.md#two-clusters-with-the-same-id), and run the command again";
         } else if (state.stored().filter(now -> now != ClusterState.RECOVERING).isPresent()) {
             first = "make sure that no other cluster with the same id uses this database, pause tiered storage with"
                     + " 'shelfmark state set " + clusterId

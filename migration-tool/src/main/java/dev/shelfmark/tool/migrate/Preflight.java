@@ -65,19 +65,32 @@ final class Preflight {
 
     /**
      * Fails if the store's schema is older than this build needs, if the catalogue is another cluster's, if brokers refuse
-     * the catalogue, or if a ready cluster has partitions in quarantine. A second cluster is not looked for during a drain,
-     * which must end even if somebody has forgotten a copy.
+     * the catalogue, or if a ready cluster has partitions in quarantine.
      */
     static void requireUsableStore(Migration run) {
         SchemaStatus schema = run.administration.schema();
-        if (!schema.pending().isEmpty()) {
-            Obstacles.requireNone(List.of(outdated(schema)), run.progress);
-        }
-        boolean isDraining = run.state.stored().filter(ClusterState::draining).isPresent();
-        Optional<Obstacle> obstacle = (isDraining ? Optional.<Obstacle>empty() : secondCluster(run))
-                .or(() -> otherCluster(run))
-                .or(() -> refusalOfBrokers(run));
+        Optional<Obstacle> obstacle = schema.pending().isEmpty()
+                ? secondClusterUnlessInterrupted(run)
+                        .or(() -> otherCluster(run))
+                        .or(() -> refusalOfBrokers(run))
+                : Optional.of(outdated(schema));
         Obstacles.requireNone(obstacle.stream().toList(), run.progress);
+    }
+
+    /**
+     * An interrupted run leaves the brokers draining or on the short lease. Their operator must be able to end that even
+     * if somebody has forgotten a copy, so only brokers that are evidently not theirs are refused.
+     */
+    private static Optional<Obstacle> secondClusterUnlessInterrupted(Migration run) {
+        boolean isInterrupted = run.administration
+                .cluster(run.clusterId)
+                .filter(record -> record.state().draining() || record.preparingRollback())
+                .isPresent();
+        return isInterrupted
+                ? run.identity
+                        .signThatOnlyOthersUseTheCatalogue(run.context.now())
+                        .map(Preflight::runningClusters)
+                : secondCluster(run);
     }
 
     /** Fails if the metadata topic is another cluster's. A run that continues an interrupted one skips the other checks. */
@@ -87,9 +100,11 @@ final class Preflight {
 
     /** Returns an obstacle while a second cluster uses the catalogue. */
     static Optional<Obstacle> secondCluster(Migration run) {
-        return run.identity
-                .signOfSecondCluster(run.context.now())
-                .map(sign -> Obstacle.error(Kind.WRONG_STATE, sign, ClusterIdentity.ADVICE_FOR_RUNNING_CLUSTERS));
+        return run.identity.signOfSecondCluster(run.context.now()).map(Preflight::runningClusters);
+    }
+
+    private static Obstacle runningClusters(String sign) {
+        return Obstacle.error(Kind.WRONG_STATE, sign, ClusterIdentity.ADVICE_FOR_RUNNING_CLUSTERS);
     }
 
     private static Optional<Obstacle> otherCluster(Migration run) {
@@ -157,6 +172,7 @@ final class Preflight {
             // 'migrate' creates the schema.
             return new Preflight(run, wanted).checkCluster(layout, null);
         }
+        // A schema of this version can be read even if a step is pending, such as DynamoDB's deletion protection.
         Optional<Obstacle> otherCluster = schema.current() == schema.supported()
                 ? secondCluster(run).or(() -> otherCluster(run))
                 : Optional.empty();

@@ -71,6 +71,7 @@ public final class RollbackCommand extends ToolCommand {
                 case DRAINING_TO_BRIDGED -> {
                     Preflight.requireOwnTopic(run);
                     undo(run);
+                    run.identity.requireNoSecondCluster(context().now());
                     rollBack(run);
                 }
                 case IMPORTING, BRIDGED -> confirmTopic(run);

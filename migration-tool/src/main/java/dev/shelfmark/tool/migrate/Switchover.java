@@ -123,8 +123,7 @@ final class Switchover {
                 run.identity.requireNoSecondCluster(run.context.now());
                 return List.of();
             }
-            // A broker that is being restarted can look like a second cluster, so here the sign is only a reason to
-            // wait.
+            // A restarting broker can look like a second cluster, so here a sign is only a reason to wait.
             Optional<Obstacle> secondCluster = Preflight.secondCluster(run);
             if (secondCluster.isPresent()) {
                 return List.of("waiting: " + secondCluster.get().text());

@@ -175,7 +175,7 @@ final class ClusterIdentityTest {
 
     @Test
     void settingsThatCannotBeReadAreMentioned() {
-        kafka.settings.clear();
+        kafka.settings.remove(2);
 
         assertThat(sign()).isEmpty();
         assertThat(identity.whyCopyMayGoUnnoticed(Shell.NOW)).isPresent();

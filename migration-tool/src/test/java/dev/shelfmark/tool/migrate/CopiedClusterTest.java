@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Production runs on the catalogue, and so does a second cluster that shares topics with it, such as a copy of its disks.
@@ -50,6 +51,8 @@ class CopiedClusterTest extends MigratingCluster {
     private static final String CATALOGUE = "catalogue";
     private static final String ORIGINAL = "start";
     private static final String COPY = "77@staging";
+    private static final Map<String, String> KAFKAS_OWN_MANAGER =
+            Map.of(BrokerInstructions.CLASS_NAME, TopicBasedRemoteLogMetadataManager.class.getName());
     private static final String RETIRE = "repair --yes --wait 0s --no-bucket-check --retire *";
     private static final List<String> GUARDED_COMMANDS = List.of(
             "init",
@@ -110,8 +113,7 @@ class CopiedClusterTest extends MigratingCluster {
     }
 
     private void startCopyWithoutThePlugin() {
-        shell.brokers.settings.put(
-                3, Map.of(BrokerInstructions.CLASS_NAME, TopicBasedRemoteLogMetadataManager.class.getName()));
+        shell.brokers.settings.put(3, KAFKAS_OWN_MANAGER);
     }
 
     private void startOtherBroker() {
@@ -307,28 +309,67 @@ class CopiedClusterTest extends MigratingCluster {
         assertThat(marked()).hasSize(3);
     }
 
-    /** Finishing it could import the copy's topic. */
     @Test
-    void anInterruptedCutoverIsGivenUpIfTheTopicHasNoMarker() {
-        rollback().exits(0);
-        killAtChange(ClusterState.DRAINING_TO_READY, 1, this::migrate);
-        startCopyWithoutThePlugin();
+    void anAbandonedRollbackReturnsTheBrokersToTheLongLease() {
+        interruptPreparation();
+        pauseCopy(Refusal.Kind.OLDER_DISKS);
 
-        assertNamesSecondCluster(migrate(), ORIGINAL);
+        assertNamesSecondCluster(migrate(), COPY);
 
-        assertThat(now().state()).isEqualTo(ClusterState.IMPORTING);
-        assertThat(marked()).isEmpty();
+        assertThat(now().preparingRollback()).isFalse();
     }
 
-    @Test
-    void anInterruptedCutoverIsFinishedIfItHasMarkedThisTopic() {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void anInterruptedCutoverIsFinishedBesideAForgottenCopy(int killedAtMarker) {
         rollback().exits(0);
-        killAtChange(ClusterState.DRAINING_TO_READY, 2, this::migrate);
-        pauseCopy(Refusal.Kind.OLDER_DISKS);
+        killAtChange(ClusterState.DRAINING_TO_READY, killedAtMarker, this::migrate);
+        beatAsOtherBroker();
 
         migrate().exits(0);
 
         assertThat(now().state()).isEqualTo(ClusterState.READY);
+        assertThat(marked()).hasSize(3);
+    }
+
+    /** The copy's topic says nothing about how far the original's run has got with the marker. */
+    @ParameterizedTest
+    @EnumSource(names = {"DRAINING_TO_READY", "DRAINING_TO_BRIDGED"})
+    void aDrainIsNotEndedWithBrokersThatDoNotUseTheCatalogue(ClusterState state) {
+        move(state);
+        shell.brokers.registered.put(1, false);
+        shell.brokers.settings.replaceAll((id, settings) -> KAFKAS_OWN_MANAGER);
+        assertEveryCommandIsRefused(ORIGINAL);
+
+        tierOnOtherBroker();
+        waitForExpiry();
+        assertEveryCommandIsRefused(ORIGINAL);
+    }
+
+    @Test
+    void aCopyWithoutThePluginDoesNotAbandonTheOriginalsRollback() {
+        interruptPreparation();
+        shell.brokers.settings.replaceAll((id, settings) -> KAFKAS_OWN_MANAGER);
+
+        assertEveryCommandIsRefused(ORIGINAL);
+    }
+
+    private void interruptPreparation() {
+        killAtChange(ClusterState.READY, 1, this::rollback);
+        assertThat(now().preparingRollback()).isTrue();
+    }
+
+    @Test
+    void aClusterThatWasRestoredOnOtherBrokersWaitsOnlyForTheOldHeartbeats() {
+        List.of(1, 2, 3).forEach(id -> brokers.stopAfterNextBeat(Shell.CLUSTER, id));
+        shell.brokers.registered = new TreeMap<>(Map.of(9, true));
+        shell.brokers.replicas = List.of(9);
+        assertNamesSecondCluster(run("rollback --dry-run"), ORIGINAL);
+
+        waitForExpiry();
+
+        run("init").exits(0);
+        run("rollback --dry-run").exits(0);
     }
 
     @Test

@@ -71,10 +71,7 @@ public record ClusterIdentity(CatalogueStore store, Brokers brokers) {
      */
     public Optional<String> signOfSecondCluster(Instant now) {
         ClusterStatus status = readStatus(now);
-        // Anybody with a broker's login can choose the name of a process.
-        return pausedCopy(status)
-                .or(() -> heartbeatFromElsewhere(currentHeartbeats(status)))
-                .map(EscapingWriter::oneLine);
+        return pausedCopy(status).or(() -> heartbeatFromElsewhere(currentHeartbeats(status)));
     }
 
     /**
@@ -92,9 +89,9 @@ public record ClusterIdentity(CatalogueStore store, Brokers brokers) {
                     && PAUSES_OF_A_COPY.contains(notice.refusal().kind())
                     && registered.isRunning()
                     && !registered.process().equals(notice.process())) {
-                return Optional.of("the process " + notice.process() + " claims to be broker " + beat.brokerId()
-                        + ", and has paused because the process " + registered.process()
-                        + " uses the catalogue as that broker");
+                return Optional.of(name(notice.process()) + " has paused as broker " + beat.brokerId()
+                        + " ('shelfmark state' shows why), while " + name(registered.process())
+                        + " is registered as that broker");
             }
         }
         return Optional.empty();
@@ -105,14 +102,13 @@ public record ClusterIdentity(CatalogueStore store, Brokers brokers) {
             return Optional.empty();
         }
         Map<Integer, Boolean> registered = brokers.registeredBrokers();
-        // Kafka 3.9 does not list brokers that are down. Their replicas show them, but that takes a look at every
-        // topic.
+        // Only their replicas show the brokers that are down in Kafka 3.9, but describing every topic is expensive.
         Set<Integer> known = registered.keySet().containsAll(brokerIds(heartbeats))
                 ? registered.keySet()
                 : brokers.layout().knownBrokers();
         Map<Integer, Config> settings = brokers.brokerSettings(activeAmong(heartbeats, registered));
         for (BrokerHeartbeat beat : heartbeats) {
-            String user = "the process " + beat.process() + " uses the catalogue as broker " + beat.brokerId();
+            String user = name(beat.process()) + " uses the catalogue as broker " + beat.brokerId();
             if (!known.contains(beat.brokerId())) {
                 return Optional.of(user + ", but this Kafka has no such broker");
             }
@@ -123,6 +119,11 @@ public record ClusterIdentity(CatalogueStore store, Brokers brokers) {
         return Optional.empty();
     }
 
+    /** Anybody with a broker's login can choose the name of a process. */
+    private static String name(String process) {
+        return "the process " + EscapingWriter.oneLine(process);
+    }
+
     private static boolean namesKafkasOwnManager(@Nullable Config settings) {
         ConfigEntry manager = settings == null
                 ? null
@@ -131,14 +132,27 @@ public record ClusterIdentity(CatalogueStore store, Brokers brokers) {
                 && RemoteLogManagerConfig.DEFAULT_REMOTE_LOG_METADATA_MANAGER_CLASS_NAME.equals(manager.value());
     }
 
-    /** Returns why {@link #signOfSecondCluster} would miss a copy that runs without the plugin; empty if it would not. */
+    /**
+     * Like {@link #signOfSecondCluster}, but only if none of these brokers works with the catalogue, so that they are
+     * evidently not the cluster that does. A forgotten copy never causes this on the side of a running original.
+     */
+    public Optional<String> signThatOnlyOthersUseTheCatalogue(Instant now) {
+        List<BrokerHeartbeat> heartbeats = currentHeartbeats(readStatus(now));
+        return heartbeatFromElsewhere(heartbeats).filter(sign -> {
+            Set<Integer> active = activeAmong(heartbeats, brokers.registeredBrokers());
+            Map<Integer, Config> settings = brokers.brokerSettings(active);
+            return active.stream().allMatch(id -> namesKafkasOwnManager(settings.get(id)));
+        });
+    }
+
+    /** Returns why {@link #signOfSecondCluster} could miss a copy that runs without the plugin; empty if it would not. */
     public Optional<String> whyCopyMayGoUnnoticed(Instant now) {
         List<BrokerHeartbeat> heartbeats = currentHeartbeats(readStatus(now));
         Set<Integer> active = heartbeats.isEmpty() ? Set.of() : activeAmong(heartbeats, brokers.registeredBrokers());
-        return active.isEmpty() || !brokers.brokerSettings(active).isEmpty()
+        return active.isEmpty() || brokers.brokerSettings(active).keySet().containsAll(active)
                 ? Optional.empty()
-                : Optional.of("the brokers' settings cannot be read, which takes DescribeConfigs on the cluster, so the"
-                        + " command cannot tell this cluster from a copy that runs without the plugin");
+                : Optional.of("the command cannot tell this cluster from a copy that runs without the plugin, because a"
+                        + " broker did not show its settings. The login needs DescribeConfigs on the cluster for that");
     }
 
     /** Other checks report heartbeats that cannot be read, and a repair must be able to go on without them. */
@@ -169,8 +183,8 @@ public record ClusterIdentity(CatalogueStore store, Brokers brokers) {
 
     /**
      * Returns why the brokers are evidently another cluster. It is not enough that they have none of the catalogue's
-     * topics, because that is also true of a cluster that has lost its disks. A quarantine does not make a topic the
-     * catalogue's, because another cluster's brokers quarantine their own topics as soon as they reach the catalogue.
+     * topics, because that is also true of a cluster that has lost its disks. A quarantined topic does not count as
+     * shared, because another cluster quarantines its own topics as soon as it reaches the catalogue.
      */
     public Optional<String> whyOtherCluster(Instant now) {
         ClusterLayout layout = brokers.layout();
@@ -186,12 +200,12 @@ public record ClusterIdentity(CatalogueStore store, Brokers brokers) {
         boolean hasImportedTopic = topics.stream().map(Uuid::toString).anyMatch(importedTopicIds()::contains);
         return hasImportedTopic
                 ? Optional.empty()
-                : whyNotJustLostDisks(layout, readStatus(now), hasSegments)
+                : evidenceOfOtherCluster(layout, readStatus(now), hasSegments)
                         .map(why -> "these brokers show no topic of the catalogue of cluster " + brokers.clusterId()
                                 + ", and " + why);
     }
 
-    private Optional<String> whyNotJustLostDisks(ClusterLayout layout, ClusterStatus status, boolean hasSegments) {
+    private Optional<String> evidenceOfOtherCluster(ClusterLayout layout, ClusterStatus status, boolean hasSegments) {
         if (status.refusals().hasDuplicateBroker()) {
             return Optional.of("two processes claim to be the same broker");
         }
@@ -199,7 +213,7 @@ public record ClusterIdentity(CatalogueStore store, Brokers brokers) {
                 .filter(beat -> beat.acknowledged() != null)
                 .toList());
         if (heartbeat.isPresent()) {
-            return heartbeat.map(EscapingWriter::oneLine);
+            return heartbeat;
         }
         if (hasSegments
                 && layout.seesAllTopics()
