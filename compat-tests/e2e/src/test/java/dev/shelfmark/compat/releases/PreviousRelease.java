@@ -3,7 +3,6 @@ package dev.shelfmark.compat.releases;
 import dev.shelfmark.compat.broker.Checkout;
 import dev.shelfmark.compat.broker.FileTrees;
 import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
-import dev.shelfmark.servers.BuildConsole;
 import dev.shelfmark.servers.ChildProcess;
 import java.io.IOException;
 import java.net.URL;
@@ -15,28 +14,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
-import org.junit.jupiter.api.Assumptions;
 
 /** The plugin and the command of the previous release. They are built from the repository's history once, and kept in {@code target}. */
 final class PreviousRelease {
 
-    /** Empty, like {@link #COMMIT}, until there is a release from which this build can upgrade. */
-    static final String VERSION = "";
+    static final String VERSION = "0.8.0";
 
-    private static final String COMMIT = "";
+    private static final String COMMIT = "768079d8a7fe573537b50382db770acef9a60001";
     private static final Path SOURCES = Path.of("target/releases", VERSION).toAbsolutePath();
     private static final Duration BUILD_LIMIT = Duration.ofMinutes(15);
 
     private PreviousRelease() {}
-
-    /** Ends the test as skipped, and says why, if there is no release to upgrade from. */
-    static void abortIfNone() {
-        if (VERSION.isEmpty()) {
-            String reason = "NOT TESTED: the rolling upgrade, because there is no previous release to upgrade from";
-            BuildConsole.warn(reason);
-            Assumptions.abort(reason);
-        }
-    }
 
     /** Returns a class loader that has the release's jars for a store, and shares only a broker's classes with the test. */
     static URLClassLoader load(String store) throws IOException {

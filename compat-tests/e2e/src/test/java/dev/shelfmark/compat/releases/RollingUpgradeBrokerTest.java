@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real brokers go from the previous release to this build, as docs/guides/lifecycle.md says, while clients write and read. */
+/** Real brokers go from the previous release to this build and back, as docs/guides/lifecycle.md says, while clients write and read. */
 @Tag("long-plugin")
 @Timeout(1200)
 final class RollingUpgradeBrokerTest {
@@ -28,7 +28,6 @@ final class RollingUpgradeBrokerTest {
 
     @Test
     void noRecordIsLostAndTieringContinuesAfterEachStep(@TempDir Path scratch) throws Exception {
-        PreviousRelease.abortIfNone();
         SkippedBackEnds.abortIfNamed("postgres");
         String clusterId = Uuid.randomUuid().toString();
         try (CatalogueServer catalogue = PreviousRelease.catalogue("jdbc", clusterId, scratch);
@@ -43,22 +42,28 @@ final class RollingUpgradeBrokerTest {
             TieredTopic topic = cluster.create(TopicSpec.named("orders", 1, 2));
             try (Traffic traffic = new Traffic(topic, true)) {
                 awaitMoreTiered(topic);
-                for (Broker broker : cluster.brokers()) {
-                    broker.configure(CLASS_PATH, catalogue.pluginDirectory() + "/*");
-                    cluster.restart(broker);
-                    topic.awaitInSync(0, Set.of(1, 2));
-                    awaitMoreTiered(topic);
-                    traffic.check();
-                }
-
+                restartEachBroker(topic, traffic, catalogue.pluginDirectory());
                 shelfmark.ask("upgrade-schema").exits(0);
-
                 awaitMoreTiered(topic);
+
+                // The way back is open, because the schema's version is the same.
+                restartEachBroker(topic, traffic, PreviousRelease.pluginDirectory("jdbc"));
+
                 traffic.stop().verify();
                 assertThat(traffic.readings()).isPositive();
                 shelfmark.ask("check").exits(0);
             }
             assertThat(cluster.brokers()).flatMap(Broker::quarantineWarnings).isEmpty();
+        }
+    }
+
+    private static void restartEachBroker(TieredTopic topic, Traffic traffic, Path plugin) {
+        for (Broker broker : topic.cluster().brokers()) {
+            broker.configure(CLASS_PATH, plugin + "/*");
+            topic.cluster().restart(broker);
+            topic.awaitInSync(0, Set.of(1, 2));
+            awaitMoreTiered(topic);
+            traffic.check();
         }
     }
 

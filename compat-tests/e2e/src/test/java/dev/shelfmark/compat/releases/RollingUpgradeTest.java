@@ -47,7 +47,6 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -78,11 +77,6 @@ class RollingUpgradeTest {
 
     RollingUpgradeTest(@TempDir Path scratch) {
         this.scratch = scratch;
-    }
-
-    @BeforeEach
-    void needsAPreviousRelease() {
-        PreviousRelease.abortIfNone();
     }
 
     @AfterEach
