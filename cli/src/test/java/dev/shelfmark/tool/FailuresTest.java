@@ -13,6 +13,7 @@ import dev.shelfmark.tool.support.failure.FileErrors;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
+import java.nio.charset.Charset;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -358,6 +359,17 @@ class FailuresTest {
         assertThat(shell.run("state", "--config", config.toString()).exits(2).err())
                 .contains("memory.password", "config.providers.file.class")
                 .doesNotContain("/run/secrets");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void aByteOrderMarkIsSkipped(String encoding) throws IOException {
+        shell.provider.schemaVersion = 2;
+        Charset charset = Charset.forName(encoding);
+        Path config = Files.writeString(directory.resolve("marked"), "\uFEFFstore=memory\r\nmemory.url=there", charset);
+        Path secret = Files.writeString(directory.resolve("secret"), "\uFEFF" + Shell.PASSWORD + "\r\n", charset);
+
+        shell.run("state --config " + config + " --password-file " + secret).exits(0);
     }
 
     /** As of a secret that was not mounted yet: an empty password would be sent in place of the file's own. */

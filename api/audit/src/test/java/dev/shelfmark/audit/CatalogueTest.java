@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.shelfmark.audit.AuditException.Kind;
 import dev.shelfmark.audit.internal.ListingCatalogue;
+import dev.shelfmark.audit.internal.SettingsFile;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.catalogue.rules.PartitionUpdate;
 import dev.shelfmark.store.CatalogueStore;
@@ -38,6 +39,8 @@ import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.store.cluster.QuarantinedPartition;
 import dev.shelfmark.store.cluster.Refusal;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -59,6 +62,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The API on the store in memory. The stores' contracts ensure that the other stores list and add up in the same way. */
 final class CatalogueTest {
@@ -400,6 +404,13 @@ final class CatalogueTest {
 
         assertThat(segment.customMetadata().orElseThrow().get()).isEqualTo((byte) 4);
         assertThat(catalogue.segments(ORDERS)).containsExactly(segment);
+    }
+
+    @Test
+    void aByteOrderMarkIsNoPartOfTheFirstKey(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("marked"), "\uFEFFstore=jdbc");
+
+        assertThat(SettingsFile.read(file).pluginSettings()).isEqualTo(Map.of("store", "jdbc"));
     }
 
     @Test

@@ -232,6 +232,7 @@ final class ArchitectureTest {
                         "dev.shelfmark.catalogue..",
                         "dev.shelfmark.store..",
                         "dev.shelfmark.retry..",
+                        "dev.shelfmark.text..",
                         "dev.shelfmark.jdbc..",
                         "dev.shelfmark.dynamodb..")
                 .should()

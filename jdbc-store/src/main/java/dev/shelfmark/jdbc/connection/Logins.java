@@ -1,8 +1,8 @@
 package dev.shelfmark.jdbc.connection;
 
 import dev.shelfmark.jdbc.connection.CredentialsProvider.Login;
+import dev.shelfmark.text.TextFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -39,7 +39,7 @@ final class Logins {
         String named = JdbcStoreConfig.PASSWORD_FILE + "=" + file;
         Optional<String> first;
         try {
-            first = Files.readString(Path.of(file)).lines().findFirst();
+            first = TextFiles.lines(Path.of(file)).stream().findFirst();
         } catch (NoSuchFileException e) {
             throw new IOException(named + " does not exist", e);
         } catch (IOException | IllegalArgumentException e) {

@@ -61,6 +61,19 @@ final class CredentialsTest {
         }
     }
 
+    @Test
+    void aByteOrderMarkIsNoPartOfThePassword() throws Exception {
+        Path file = Files.writeString(directory.resolve("password"), "\uFEFFfirst\r\n");
+        JdbcStoreConfig config = JdbcStoreConfig.of(new JdbcStoreProvider()
+                .configDef()
+                .parse(Map.of(JdbcStoreConfig.URL, database.url(), JdbcStoreConfig.PASSWORD_FILE, file.toString())));
+
+        assertThat(Logins.of(config)
+                        .login(new CredentialsProvider.Address("localhost", 5432, "kafka", "broker"))
+                        .password())
+                .isEqualTo("first");
+    }
+
     /** A terminated connection fails once if it was used recently. */
     private static boolean catchUntilConnected(CatalogueStore store) {
         try {

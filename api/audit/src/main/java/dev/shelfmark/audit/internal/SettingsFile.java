@@ -4,16 +4,14 @@ import dev.shelfmark.audit.AuditException;
 import dev.shelfmark.kafka.NearestName;
 import dev.shelfmark.kafka.Placeholders;
 import dev.shelfmark.store.StoreProvider;
+import dev.shelfmark.text.TextFiles;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -51,16 +49,14 @@ public final class SettingsFile {
 
     /** Reads a file in ISO 8859-1, as brokers do. A placeholder is only resolved when its setting is needed. */
     public static SettingsFile read(Path path) {
-        Properties properties = new Properties();
-        try (InputStream in = Files.newInputStream(path)) {
-            properties.load(in);
+        try {
+            return new SettingsFile(path.toString(), Utils.propsToStringMap(TextFiles.properties(path)));
         } catch (NoSuchFileException e) {
             throw wrong("there is no file " + path, e);
         } catch (IOException | IllegalArgumentException e) {
             // It is safe to show this message, because even for a malformed escape it quotes no secrets from the file.
             throw wrong("the file " + path + " cannot be read as properties: " + e, e);
         }
-        return new SettingsFile(path.toString(), Utils.propsToStringMap(properties));
     }
 
     /**

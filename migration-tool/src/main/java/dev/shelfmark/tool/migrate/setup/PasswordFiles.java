@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.migrate.setup;
 
+import dev.shelfmark.text.TextFiles;
 import dev.shelfmark.tool.support.cli.OperatingSystemUser;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -42,8 +43,7 @@ record PasswordFiles(Path directory, String user) {
                 return create(file);
             }
             requirePrivate(file);
-            return Files.readString(file)
-                    .lines()
+            return TextFiles.lines(file).stream()
                     .findFirst()
                     .filter(password -> !password.isBlank())
                     .orElseThrow(() -> failure("the first line of " + file + " is empty; remove the file"));

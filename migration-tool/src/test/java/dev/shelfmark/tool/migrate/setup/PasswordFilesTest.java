@@ -28,6 +28,15 @@ final class PasswordFilesTest {
         assertThatThrownBy(() -> files.readOrCreate("broker")).hasMessageContaining("chmod 600");
     }
 
+    @Test
+    void aByteOrderMarkIsNoPartOfThePassword(@TempDir Path directory) throws IOException {
+        PasswordFiles files = new PasswordFiles(directory, USER);
+        files.readOrCreate("broker");
+        Files.writeString(files.of("broker"), "\uFEFFchosen\r\n");
+
+        assertThat(files.readOrCreate("broker")).isEqualTo("chosen");
+    }
+
     /** The administrator often runs as root, who can read anybody's file. */
     @Test
     void aFileOfAnotherUserIsRefused(@TempDir Path directory) {

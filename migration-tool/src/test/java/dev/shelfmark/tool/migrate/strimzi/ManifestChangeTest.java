@@ -303,4 +303,11 @@ final class ManifestChangeTest {
                     .hasMessageContaining("has no Kafka resource");
         }
     }
+
+    @Test
+    void aByteOrderMarkIsSkipped() throws IOException {
+        Files.writeString(path, "\uFEFFapiVersion: kafka.strimzi.io/v1\r\nkind: Kafka\r\n");
+
+        assertThat(Manifests.read(path).apiVersion()).endsWith("v1");
+    }
 }

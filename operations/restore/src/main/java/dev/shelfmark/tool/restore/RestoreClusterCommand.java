@@ -2,6 +2,7 @@ package dev.shelfmark.tool.restore;
 
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.text.TextFiles;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.Confirmation;
 import dev.shelfmark.tool.support.cli.ToolCommand;
@@ -208,7 +209,7 @@ public final class RestoreClusterCommand extends ToolCommand {
             return List.of();
         }
         try {
-            return Files.readAllLines(scramFile).stream()
+            return TextFiles.lines(scramFile).stream()
                     .filter(line -> !line.isBlank())
                     .toList();
         } catch (IOException e) {

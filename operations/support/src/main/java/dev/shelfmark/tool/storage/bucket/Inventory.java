@@ -1,10 +1,10 @@
 package dev.shelfmark.tool.storage.bucket;
 
+import dev.shelfmark.text.TextFiles;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.FileErrors;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.LineNumberReader;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -32,7 +32,7 @@ public record Inventory(Path file) {
     void list(String prefix, Consumer<StoredObject> objects) {
         try (InputStream raw = Files.newInputStream(file);
                 InputStream in = file.toString().endsWith(".gz") ? new GZIPInputStream(raw) : raw) {
-            LineNumberReader lines = new LineNumberReader(new InputStreamReader(in, StandardCharsets.UTF_8));
+            LineNumberReader lines = new LineNumberReader(TextFiles.reader(in, StandardCharsets.UTF_8));
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 StoredObject object = parse(line, lines.getLineNumber());
                 if (object.key().startsWith(prefix)) {

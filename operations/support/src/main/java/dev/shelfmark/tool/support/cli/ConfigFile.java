@@ -4,11 +4,10 @@ import dev.shelfmark.audit.AuditException;
 import dev.shelfmark.audit.internal.SettingsFile;
 import dev.shelfmark.kafka.Placeholders;
 import dev.shelfmark.store.StoreProvider;
+import dev.shelfmark.text.TextFiles;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.FileErrors;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -123,9 +122,8 @@ public final class ConfigFile {
 
     /** Reads a properties file in ISO 8859-1, as brokers and Kafka's commands do, without resolving placeholders. */
     public static Properties properties(Path path) {
-        Properties properties = new Properties();
-        try (InputStream in = Files.newInputStream(path)) {
-            properties.load(in);
+        try {
+            return TextFiles.properties(path);
         } catch (NoSuchFileException e) {
             throw CommandException.usage("there is no file " + path, e);
         } catch (IOException e) {
@@ -134,6 +132,5 @@ public final class ConfigFile {
             // This message is safe to show, because the error for a malformed escape does not quote the file.
             throw CommandException.usage("the file " + path + " cannot be read as properties: " + e.getMessage(), e);
         }
-        return properties;
     }
 }

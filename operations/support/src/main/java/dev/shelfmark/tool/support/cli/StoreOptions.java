@@ -9,7 +9,6 @@ import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.FileErrors;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -130,7 +129,7 @@ final class StoreOptions {
 
     private static String firstLine(Path file) {
         try {
-            String password = Files.readString(file).lines().findFirst().orElse("");
+            String password = TextFiles.lines(file).stream().findFirst().orElse("");
             if (password.isBlank()) {
                 throw CommandException.usage("there is no password in " + file + ": its first line is empty");
             }

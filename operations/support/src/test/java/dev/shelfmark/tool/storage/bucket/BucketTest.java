@@ -218,6 +218,8 @@ final class BucketTest {
         assertThat(list(open("--inventory " + file)))
                 .extracting(StoredSegment::size)
                 .containsExactly(15L, 15L);
+        Path edited = put("edited.csv", "\uFEFF\"tiered\",\"" + PATH + ".log\",\"5\",\"2026-05-03T10:15:30.000Z\"");
+        assertThat(list(open("--inventory " + edited))).hasSize(1);
         Path other = put("other.csv", "key,size");
         assertThatThrownBy(() -> list(open("--inventory " + other))).hasMessageContaining("line 1 of");
     }
