@@ -1,5 +1,6 @@
 package dev.shelfmark.retry;
 
+import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /** Searches an exception's chain of causes. */
@@ -31,6 +32,29 @@ public final class Causes {
         return root.getMessage() == null
                 ? type
                 : type + ": " + root.getMessage().replaceFirst("\\.$", "");
+    }
+
+    /** Describes why AWS's SDK could not log in. We quote each cause, because the useful one may be at any depth. */
+    public static String describeLogin(Throwable failure) {
+        String text = quotable(failure);
+        int depth = 0;
+        for (Throwable at = failure.getCause(); at != null && depth < DEPTH; at = at.getCause(), depth++) {
+            text = text.contains(quotable(at)) ? text : text + ": " + quotable(at);
+        }
+        return text;
+    }
+
+    /**
+     * Returns a message without its list of all profiles, and without the parts that may be secret: a server may quote
+     * the request after its first line, and a JSON parser quotes its input.
+     */
+    private static String quotable(Throwable thrown) {
+        // The message of an IOException is often only the name of a file or a host.
+        String message =
+                thrown instanceof IOException || thrown.getMessage() == null ? thrown.toString() : thrown.getMessage();
+        return message.replaceFirst("(?s)(\\R|: ProfileFile\\().*", "")
+                .replaceFirst("[\\w.]*JsonParseException.*", "invalid JSON")
+                .replaceFirst("[.:]? *$", "");
     }
 
     /** Returns the last exception in the chain. */

@@ -252,8 +252,11 @@ final class ArchitectureTest {
                 .check(PRODUCT);
         noClasses()
                 .that()
-                // The tool lists a bucket to find objects that no record names.
-                .resideOutsideOfPackages("dev.shelfmark.dynamodb..", "dev.shelfmark.tool.storage.bucket..")
+                // The tool lists a bucket to find objects that no record names, and chooses its own login.
+                .resideOutsideOfPackages(
+                        "dev.shelfmark.dynamodb..",
+                        "dev.shelfmark.tool.storage.bucket..",
+                        "dev.shelfmark.tool.support.aws")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("software.amazon..")
@@ -328,6 +331,7 @@ final class ArchitectureTest {
     void theToolsSharedPackagesUseOnlyThoseBelowThem() {
         requireLayers(
                 "support.failure",
+                "support.aws",
                 "support.console",
                 "support.kafka",
                 "support.cluster",

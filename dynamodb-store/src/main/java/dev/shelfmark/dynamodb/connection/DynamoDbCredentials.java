@@ -7,6 +7,7 @@ import static dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig.ROLE_EXTERNA
 import static dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig.SECRET_ACCESS_KEY;
 import static dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig.WEB_IDENTITY_TOKEN_FILE;
 
+import dev.shelfmark.retry.Causes;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -36,8 +37,10 @@ final class DynamoDbCredentials implements AwsCredentialsProvider, AutoCloseable
      * {@code SdkClientException}, it proves that the request was not sent.
      */
     static final class Missing extends SdkClientException {
-        Missing(RuntimeException cause) {
-            super(SdkClientException.builder().message("no credentials").cause(cause));
+        Missing(String login, RuntimeException cause) {
+            super(SdkClientException.builder()
+                    .message("cannot log in" + login + ": " + Causes.describeLogin(cause))
+                    .cause(cause));
         }
     }
 
@@ -84,7 +87,11 @@ final class DynamoDbCredentials implements AwsCredentialsProvider, AutoCloseable
         try {
             return provider.resolveCredentials();
         } catch (RuntimeException e) {
-            throw new Missing(e);
+            throw new Missing(
+                    config.text(PROFILE)
+                            .map(name -> " with the AWS profile '" + name + "'")
+                            .orElse(""),
+                    e);
         }
     }
 

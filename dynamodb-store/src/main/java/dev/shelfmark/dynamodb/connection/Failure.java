@@ -252,6 +252,10 @@ record Failure(Kind kind, String code) {
     private String explain(Call call, int attempts, Throwable cause) {
         String what = code + " for the " + call.about();
         String tried = what + ") after " + count(attempts);
+        DynamoDbCredentials.Missing login = Causes.first(cause, DynamoDbCredentials.Missing.class);
+        if (login != null && kind != Kind.CLOCK) {
+            return login.getMessage() + "; check that login, or choose another under dynamodb.credentials.*";
+        }
         return switch (kind) {
             case BUSY -> "busy (" + tried + "; if it persists, check the table's throttling metrics and limits";
             case NOT_READY -> "not ready (" + tried + "; run the command again to continue";
@@ -272,7 +276,7 @@ record Failure(Kind kind, String code) {
             return ": " + serviceMessage(cause) + "; compare the IAM policy with docs/guides/dynamodb.md#permissions";
         }
         // We do not quote other responses, because the message for an invalid signature contains the session token.
-        boolean blamesCredentials = code.equals(NO_CREDENTIALS) || (DENIALS.contains(code) && !code.startsWith("KMS"));
+        boolean blamesCredentials = DENIALS.contains(code) && !code.startsWith("KMS");
         return blamesCredentials ? "; check the credentials under dynamodb.credentials.*" : "";
     }
 

@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.storage.bucket;
 
 import dev.shelfmark.retry.Causes;
+import dev.shelfmark.tool.support.aws.AwsLogin;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.io.InputStream;
 import java.net.URI;
@@ -33,7 +34,7 @@ import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
- * A bucket in S3 or an S3-compatible storage. Credentials come from the AWS SDK's default chain. Each request ends
+ * A bucket in S3 or an S3-compatible storage. {@link AwsLogin} chooses the credentials. Each request ends
  * within a minute, including retries. Listing needs {@code s3:ListBucket}, reading {@code s3:GetObject}, and deleting
  * {@code s3:DeleteObject}.
  */
@@ -79,6 +80,7 @@ public final class S3Bucket implements ObjectStorage {
                 : " (addressing style " + addressing.name().toLowerCase(Locale.ROOT) + ")";
         try {
             S3ClientBuilder builder = S3Client.builder()
+                    .credentialsProvider(AwsLogin.fromEnvironment())
                     .forcePathStyle(addressing == Addressing.PATH)
                     .httpClientBuilder(Apache5HttpClient.builder().maxConnections(MOST_CONNECTIONS))
                     .overrideConfiguration(limits -> limits.apiCallTimeout(CALL_LIMIT)
@@ -194,6 +196,8 @@ public final class S3Bucket implements ObjectStorage {
         String why;
         if (e instanceof S3Exception answer) {
             why = describe(answer, isDirectoryBucket() ? "s3express:CreateSession" : permission);
+        } else if (e instanceof AwsLogin.Failed) {
+            why = String.valueOf(e.getMessage());
         } else if (String.valueOf(e.getMessage()).startsWith("Unable to load credentials")) {
             // Replace the SDK's message, which has a paragraph for each place that it has tried.
             why = "found no AWS credentials (--debug shows where the SDK has looked)" + StorageErrors.CREDENTIALS;

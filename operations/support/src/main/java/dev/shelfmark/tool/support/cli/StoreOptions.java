@@ -5,6 +5,8 @@ import dev.shelfmark.audit.internal.SettingsFile;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.StoreContext.Role;
 import dev.shelfmark.store.StoreProvider;
+import dev.shelfmark.text.TextFiles;
+import dev.shelfmark.tool.support.aws.AwsLogin;
 import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.FileErrors;
@@ -71,7 +73,8 @@ final class StoreOptions {
                         + "no configuration file is named. Give --config FILE or set " + ConfigOption.VARIABLE
                         + ", using a file that specifies the store, such as a broker's server.properties"));
         StoreProvider provider = provider(file, context.providers());
-        Map<String, Object> settings = file.plugin().storeSettings(provider, login(provider, context));
+        Map<String, Object> settings =
+                AwsLogin.addProfileTo(file.plugin().storeSettings(provider, login(provider, context)));
         try {
             Retention retention = new Retention(
                     retention(file, Retention.DELETED_SEGMENTS_SETTING), retention(file, Retention.HISTORY_SETTING));
