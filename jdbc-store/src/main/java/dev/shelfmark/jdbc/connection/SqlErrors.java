@@ -64,6 +64,11 @@ public final class SqlErrors {
         return cause != null && Set.of(STATEMENT_TIMED_OUT, LOCK_TIMED_OUT).contains(state(cause));
     }
 
+    /** Whether the failure comes from the state of the server or the connection, rather than from the statement. */
+    public static boolean isTransient(SQLException failure) {
+        return isConnectionBroken(failure) || rollbackCause(state(failure), "") != null;
+    }
+
     /**
      * Returns the store's exception for a failed request.
      *

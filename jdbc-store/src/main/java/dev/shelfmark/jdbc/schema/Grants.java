@@ -186,6 +186,9 @@ public final class Grants {
         List<Job> jobs = List.of(ofBrokers(names), ofAuditors(names));
         boolean namesRoles =
                 jobs.stream().anyMatch(job -> !config.list(job.setting()).isEmpty());
+        if (!namesRoles && !isNewCatalogue && rolesWithAccess(held).isEmpty()) {
+            new Ownership(schema).refuseAdministratorAsOwner(session, names);
+        }
         List<Step> steps = new ArrayList<>();
         for (Job job : jobs) {
             for (String role : config.list(job.setting())) {
@@ -220,10 +223,7 @@ public final class Grants {
      * the run that created the catalogue was then probably killed before it could grant anything.
      */
     private boolean isMeantFor(String usualRole, String usualOwner, Session session, Set<Held> held) {
-        List<String> rolesWithAccess = held.stream()
-                .filter(each -> each.privilege().target().kind() == Kind.TABLE)
-                .map(Held::role)
-                .toList();
+        List<String> rolesWithAccess = rolesWithAccess(held);
         return (isNewCatalogue || rolesWithAccess.isEmpty() || rolesWithAccess.contains(usualRole))
                 && Roles.exists(session, usualRole)
                 && session.query(HAS_USUAL_OWNER)
@@ -231,6 +231,13 @@ public final class Grants {
                         .bind("owner", usualOwner)
                         .mapTo(Boolean.class)
                         .one();
+    }
+
+    private static List<String> rolesWithAccess(Set<Held> held) {
+        return held.stream()
+                .filter(each -> each.privilege().target().kind() == Kind.TABLE)
+                .map(Held::role)
+                .toList();
     }
 
     private Job ofBrokers(RoleNames names) {

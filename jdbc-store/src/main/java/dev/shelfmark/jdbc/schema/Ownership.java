@@ -50,6 +50,18 @@ final class Ownership {
               and (pg_has_role(holder, nspowner, 'member') or not has_schema_privilege(holder, schemas.oid, 'create'))
             order by rank, name""";
 
+    private static final String LOCKED_OUT = """
+            select nspowner::regrole::text as owner, quote_ident(current_user) as login
+            from pg_catalog.pg_namespace
+            where nspname = :schemaName and not has_schema_privilege(oid, 'usage')""";
+
+    private static final String ADMINISTRATOR_AS_OWNER = """
+            select nspowner::regrole::text
+            from pg_catalog.pg_namespace
+            where nspname = :schemaName
+              and nspowner <> to_regrole(:owner)
+              and pg_has_role(nspowner, to_regrole(:owner), 'member')""";
+
     /**
      * An object that belongs to a role other than the owner. All names are quoted for SQL.
      *
@@ -82,6 +94,45 @@ final class Ownership {
             session.update("create schema <schema> authorization " + names.owner())
                     .execute();
         }
+    }
+
+    /** Throws if this login may not even use the schema. PostgreSQL's own error would not say who owns it. */
+    void requireAccess(Session session) {
+        session.query(LOCKED_OUT)
+                .bind("schemaName", schema.name())
+                .map((row, context) ->
+                        "the schema " + schema.name() + " belongs to " + row.getString("owner") + ", and "
+                                + row.getString("login") + " may not use it: log in as the owner (--user). "
+                                + howToGiveTo(row.getString("login")))
+                .findOne()
+                .ifPresent(Ownership::refuse);
+    }
+
+    /**
+     * Throws if the schema belongs to a member of the usual owner role instead of that role. {@link #createSchemas}
+     * never leaves it so, but an administrator's {@code pg_restore --no-owner} does.
+     */
+    void refuseAdministratorAsOwner(Session session, RoleNames names) {
+        session.query(ADMINISTRATOR_AS_OWNER)
+                .bind("schemaName", schema.name())
+                .bind("owner", names.owner())
+                .mapTo(String.class)
+                .findOne()
+                .map(owner -> "the schema " + schema.name() + " belongs to " + owner + " instead of " + names.owner()
+                        + ", so " + names.broker() + " gets no privileges. " + howToGiveTo(names.owner())
+                        + ". If the brokers use another login, even " + owner + " itself, name it in "
+                        + JdbcStoreConfig.GRANT_BROKER + " instead")
+                .ifPresent(Ownership::refuse);
+    }
+
+    private String howToGiveTo(String role) {
+        return "If " + role + " should own the catalogue, as after 'pg_restore --no-owner', have the administrator run"
+                + " 'grant " + role + " to current_user; alter schema " + schema.quoted() + " owner to " + role
+                + "', and then 'shelfmark upgrade-schema'";
+    }
+
+    private static void refuse(String message) {
+        throw new StoreException.AccessDenied(message, null);
     }
 
     /** Switches to the owner role until the transaction ends, if this login is a member of that role. */

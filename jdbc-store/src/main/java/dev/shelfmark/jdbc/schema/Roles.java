@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.postgresql.util.PSQLException;
@@ -85,7 +86,7 @@ public final class Roles {
                     .bind("schemaName", database.config().schema().name())
                     .execute();
             List<String> done = new ArrayList<>();
-            StringBuilder statements = new StringBuilder(script());
+            StringBuilder setPasswords = new StringBuilder();
             for (String role : names.all()) {
                 if (exists(session, role)) {
                     done.add("the role " + role + " exists, and keeps its password");
@@ -93,11 +94,12 @@ public final class Roles {
                     // The server may log the statement, so it gets the SCRAM verifier and never the password.
                     String verifier =
                             PasswordUtil.encodeScramSha256(passwords.apply(role).toCharArray());
-                    statements.append("alter role " + role + " password '" + verifier + "';\n");
+                    setPasswords.append("alter role " + role + " password '" + verifier + "';\n");
                     done.add("created the role " + role);
                 }
             }
-            done.addAll(execute(session, statements.toString()));
+            done.addAll(execute(session, script(), Roles::explainScript));
+            done.addAll(execute(session, setPasswords.toString(), Roles::explainPassword));
             return done;
         });
     }
@@ -191,7 +193,8 @@ public final class Roles {
      * Runs the statements, and returns the server's warnings. We bypass Jdbi, because its errors would quote the
      * password verifiers.
      */
-    private static List<String> execute(Session session, String statements) throws SQLException {
+    private static List<String> execute(
+            Session session, String statements, Function<ServerErrorMessage, String> explain) throws SQLException {
         try (Statement statement = session.handle().getConnection().createStatement()) {
             statement.execute(statements);
             List<String> warnings = new ArrayList<>();
@@ -201,16 +204,29 @@ public final class Roles {
             return warnings;
         } catch (PSQLException e) {
             ServerErrorMessage error = e.getServerErrorMessage();
-            if (error != null && RAISED.equals(e.getSQLState())) {
-                throw new StoreException.AccessDenied(error.getMessage() + ". " + error.getHint(), e);
+            if (error == null || SqlErrors.isTransient(e)) {
+                throw e;
             }
-            if (error != null && SqlErrors.INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
-                throw new StoreException.AccessDenied(
-                        "cannot create the roles and their schemas: " + error.getMessage() + "; nothing was changed: "
-                                + ADMINISTRATOR + ", and see docs/guides/postgresql.md#without-a-superuser",
-                        e);
-            }
-            throw e;
+            // The transaction will not commit, so the outcome is known, whichever SQLSTATE an extension has chosen.
+            throw new StoreException.AccessDenied(explain.apply(error), e);
         }
+    }
+
+    private static String explainScript(ServerErrorMessage error) {
+        if (RAISED.equals(error.getSQLState()) && error.getHint() != null) {
+            return error.getMessage() + ". " + error.getHint();
+        }
+        return "cannot create the roles and their schemas: " + error.getMessage() + "; nothing was changed"
+                + (SqlErrors.INSUFFICIENT_PRIVILEGE.equals(error.getSQLState())
+                        ? ": " + ADMINISTRATOR + ", and see docs/guides/postgresql.md#without-a-superuser"
+                        : "");
+    }
+
+    private static String explainPassword(ServerErrorMessage error) {
+        return "the server has refused a new role's password (" + error.getMessage() + "), so no role was created."
+                + " Passwords are sent as hashes, which a password policy may not accept. Run sql/roles.sql with psql, and"
+                + " then \"alter role NAME password '…'\" for each role, because \\password sends a hash too. Then repeat"
+                + " this command as the owner role, without --create-roles"
+                + " (docs/guides/postgresql.md#create-the-roles-yourself)";
     }
 }

@@ -100,6 +100,7 @@ public final class SchemaMigrator {
             // The pool rolls this transaction back when it gets the connection back, which releases the lock.
             lock.handle().begin();
             awaitOtherMigrations(lock);
+            ownership.requireAccess(lock);
             int found = database.withConnection(this::readVersion);
             if (found > version.supported()) {
                 throw version.newer(found, schema);

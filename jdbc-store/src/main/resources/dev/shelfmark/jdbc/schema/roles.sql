@@ -32,6 +32,8 @@ declare
   -- For people and audits: reads.
   auditor_role text := prefix || '_auditor';
   all_roles text[] := array[owner_role, broker_role, auditor_role];
+  -- An error undoes the creation of the roles, so advice that needs the owner must create it.
+  create_owner text := case when to_regrole(owner_role) is null then format('create role %I login; ', owner_role) else '' end;
   each_name text;
   other record;
 begin
@@ -70,7 +72,13 @@ begin
     select nspowner::regrole as owner into other from pg_namespace where nspname = each_name and nspowner <> to_regrole(owner_role);
     if found then
       raise exception 'the schema % exists and belongs to %; nothing was changed', each_name, other.owner
-        using hint = 'Check that this is the right database, because the schema may hold another catalogue';
+        using hint = format(
+          'Check that this is the right database, because the schema may hold another catalogue. If you have loaded it with'
+          ' ''pg_restore --no-owner'', run ''%sgrant %I to current_user; %s'', then this script, and then ''shelfmark upgrade-schema'','
+          ' all as the administrator',
+          create_owner, owner_role,
+          (select string_agg(format('alter schema %I owner to %I', nspname, owner_role), '; ')
+           from pg_namespace where nspname in (schema_name, schema_name || '_audit')));
     end if;
   end loop;
 

@@ -2,6 +2,7 @@ package dev.shelfmark.jdbc.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.shelfmark.jdbc.JdbcStoreProvider;
 import dev.shelfmark.jdbc.connection.JdbcStoreConfig;
@@ -11,9 +12,15 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.admin.StoreAdministration;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -164,6 +171,122 @@ final class RolesTest {
     private void forgetPrivilegesOnSchema(String schema) {
         database.execute(
                 "update pg_namespace set nspacl = null where nspname in ('%s', '%<s_audit')".formatted(schema));
+    }
+
+    /** Leaves what an administrator's 'pg_restore --no-owner --no-acl' does: everything is his, and nothing is granted. */
+    private void loadDumpAsAdministrator() {
+        assertThat(grantsOfAnUpgrade()).isEmpty();
+    }
+
+    private void createRolesInAnotherDatabase() {
+        try (StoreAdministration administrator = server.emptyDatabase().administration()) {
+            administrator.createRoles(UnaryOperator.identity());
+        }
+    }
+
+    private void runAdvisedSql(ThrowingCallable refused) {
+        String message =
+                catchThrowableOfType(StoreException.AccessDenied.class, refused).getMessage();
+        assertThat(message).contains("belongs to owner", "'shelfmark upgrade-schema'");
+        Matcher sql = Pattern.compile("'([^']*alter schema [^']*)'").matcher(message);
+        assertThat(sql.find()).as(message).isTrue();
+        database.execute("set role owner; " + sql.group(1));
+    }
+
+    private void assertThatBrokersAndTheOwnerGetIn() {
+        try (CatalogueStore store = database.store(JdbcStoreConfig.USER, BROKER, JdbcStoreConfig.PASSWORD, BROKER);
+                StoreAdministration owner = as("shelfmark_owner")) {
+            store.verify();
+            assertThat(owner.migrate()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"owner", "shelfmark_owner"})
+    void anUpgradeOfADumpWithoutOwnersLeadsToTheCure(String login) {
+        loadDumpAsAdministrator();
+        createRolesInAnotherDatabase();
+
+        try (StoreAdministration refused = as(login)) {
+            assertThatThrownBy(refused::pendingGrants).hasMessageContaining("belongs to owner");
+            runAdvisedSql(refused::migrate);
+        }
+        try (StoreAdministration administrator = as("owner")) {
+            administrator.migrate();
+        }
+
+        assertThatBrokersAndTheOwnerGetIn();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theScriptLeadsToTheCureForADumpWithoutOwners(boolean serverHasRoles) {
+        loadDumpAsAdministrator();
+        if (serverHasRoles) {
+            createRolesInAnotherDatabase();
+        }
+
+        runAdvisedSql(this::createRoles);
+        createRoles();
+        grantsOfAnUpgrade();
+
+        database.execute("alter role shelfmark_owner password 'shelfmark_owner'");
+        assertThatBrokersAndTheOwnerGetIn();
+    }
+
+    /** Such a catalogue looks like a loaded dump, once another catalogue has brought the usual roles to the server. */
+    @Test
+    void aCatalogueWithOnlyTheAdministratorsLoginIsUpgradedOnceThatLoginIsNamed() {
+        grantsOfAnUpgrade();
+        createRolesInAnotherDatabase();
+
+        assertThatThrownBy(this::grantsOfAnUpgrade).hasMessageContaining(JdbcStoreConfig.GRANT_BROKER);
+        grantsOfAnUpgrade(JdbcStoreConfig.GRANT_BROKER, "owner");
+
+        assertThat(grantsOfAnUpgrade()).isEmpty();
+    }
+
+    @Test
+    void aLoginThatMayNotUseTheSchemaIsToldWhoOwnsIt() {
+        grantsOfAnUpgrade();
+
+        try (StoreAdministration stranger = as("auditor")) {
+            assertThatThrownBy(stranger::migrate).hasMessageContainingAll("belongs to owner", "log in as the owner");
+        }
+    }
+
+    /** PostgreSQL's own passwordcheck refuses a hashed password if that is the role's name. */
+    @Test
+    void aRefusedPasswordLeadsToTheScript() throws IOException {
+        database.execute("alter role owner set session_preload_libraries = passwordcheck");
+
+        assertThatThrownBy(this::createRoles)
+                .isInstanceOf(StoreException.AccessDenied.class)
+                .hasMessageContainingAll("must not equal user name", "no role was created", "roles.sql", "alter role");
+        assertThat(database.query(USUAL_ROLES)).isEmpty();
+
+        try (InputStream in = Objects.requireNonNull(Roles.class.getResourceAsStream("roles.sql"))) {
+            String script = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+            database.execute("set role owner; " + script.replace("\\set ON_ERROR_STOP on", ""));
+        }
+        database.execute("load 'passwordcheck'; set role owner; alter role shelfmark_owner password 'long enough 1'");
+        try (StoreAdministration owner = as("shelfmark_owner", JdbcStoreConfig.PASSWORD, "long enough 1")) {
+            assertThat(owner.migrate()).contains("privileges of a broker: shelfmark_broker");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"28000", "XX000", "P0001"})
+    void anExtensionsRefusalOfTheScriptIsDefinite(String sqlState) {
+        database.execute("""
+                create function veto() returns event_trigger language plpgsql
+                as $$ begin raise 'against policy' using errcode = '%s'; end $$;
+                create event trigger veto on ddl_command_start execute function veto()""".formatted(sqlState));
+
+        assertThatThrownBy(this::createRoles)
+                .isInstanceOf(StoreException.AccessDenied.class)
+                .hasMessageContaining("against policy; nothing was changed");
+        assertThat(database.query(USUAL_ROLES)).isEmpty();
     }
 
     @Test
