@@ -239,7 +239,8 @@ final class Cutover implements Switchover.Work {
         });
         if (positions.isEmpty() && topic.removed() > 0) {
             run.progress.warning("the first " + topic.removed()
-                    + " records of the topic were deleted, so Kafka may have forgotten some segments and moved the log start"
+                    + " records of the topic were deleted. That is harmless if 'shelfmark rollback' deleted them, because"
+                    + " it writes every segment again. Otherwise Kafka may have forgotten some segments and moved the log start"
                     + " offset past them. After the migration, 'shelfmark check' with the bucket reports their objects as"
                     + " POSSIBLE_LAST_COPY. This command finds only the missing segments above the log start offset, in"
                     + " topics that this login may describe");

@@ -64,6 +64,15 @@ class RollbackCommandTest extends MigratingCluster {
         assertThat(marked()).hasSize(3);
     }
 
+    @Test
+    void aMigrationIntoANewCatalogueNamesTheRollbackAsACauseOfDeletedRecords() {
+        rollback().exits(0);
+        shell.provider.administration().deleteCluster(Shell.CLUSTER, deleted -> {});
+
+        assertThat(migrate("--import-only").exits(0).err())
+                .contains("records of the topic were deleted. That is harmless if 'shelfmark rollback' deleted them");
+    }
+
     /** A former leader's late upload lies within another segment, whose last offsets Kafka's own manager then misses. */
     @Test
     void offsetsThatKafkaWillNotFindAreTheLastLineAndFailTheCommand() {
