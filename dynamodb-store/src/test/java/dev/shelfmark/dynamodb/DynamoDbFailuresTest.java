@@ -129,7 +129,9 @@ final class DynamoDbFailuresTest {
                     DynamoDbStoreConfig.CALL_TIMEOUT, "300000"));
             administration.limitRequests(() -> Optional.of(Duration.ofSeconds(1)));
 
-            assertThatThrownBy(() -> administration.cluster("any")).isInstanceOf(StoreException.Unavailable.class);
+            assertThatThrownBy(() -> administration.cluster("any"))
+                    .isInstanceOf(StoreException.Unavailable.class)
+                    .hasMessageContaining("give a longer --deadline");
         }
     }
 

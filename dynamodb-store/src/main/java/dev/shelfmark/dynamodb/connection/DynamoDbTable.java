@@ -109,6 +109,7 @@ public final class DynamoDbTable implements AutoCloseable {
      */
     public <Q, R> R send(
             Call call, SdkBuilder<?, Q> request, BiFunction<DynamoDbClient, Q, R> api, ToLongFunction<R> rows) {
+        boolean isShortened = isShortenedByCommand();
         boolean mayBeApplied = false;
         for (int attempts = 1; ; attempts++) {
             ensureSendable(call, mayBeApplied);
@@ -136,11 +137,24 @@ public final class DynamoDbTable implements AutoCloseable {
                 mayBeApplied |= call.changes()
                         && (failure.kind() == Failure.Kind.UNCLEAR || failure.kind() == Failure.Kind.INTERRUPTED);
                 if (!mayRepeat(call, failure, attempts) || !pause(call.deadline(), attempts)) {
-                    throw failure.toException(call, mayBeApplied, attempts, e);
+                    throw failure.toException(call, mayBeApplied, attempts, e, adviceOnLimit(call, isShortened));
                 }
                 listener.retried(call.operation(), failure.code());
             }
         }
+    }
+
+    private boolean isShortenedByCommand() {
+        return requestLimit
+                .get()
+                .filter(limit -> limit.compareTo(config.duration(DynamoDbStoreConfig.CALL_TIMEOUT)) < 0)
+                .isPresent();
+    }
+
+    private static String adviceOnLimit(Call call, boolean isShortened) {
+        return isShortened && call.deadline().nanosLeft() < ANOTHER_ATTEMPT.toNanos()
+                ? ". The command's deadline left no more time for this request, so give a longer --deadline if DynamoDB is merely slow"
+                : "";
     }
 
     private void compareClocks(String date) {

@@ -222,12 +222,16 @@ record Failure(Kind kind, String code) {
                 : refused.awsErrorDetails().errorCode();
     }
 
-    /** Translates the last attempt's failure into an exception whose message gives advice only if the cause is known. */
-    StoreException toException(Call call, boolean mayBeApplied, int attempts, Throwable cause) {
+    /**
+     * Translates the last attempt's failure into an exception whose message gives advice only if the cause is known.
+     *
+     * @param onLimit the end of a sentence about the command's deadline; empty unless that has ended the call
+     */
+    StoreException toException(Call call, boolean mayBeApplied, int attempts, Throwable cause, String onLimit) {
         if (mayBeApplied && kind != Kind.INVALID) {
             return new StoreException.OutcomeUnknown(
                     call.table().withAddress() + ": no clear answer (" + code + " for the " + call.about() + ") after "
-                            + count(attempts) + "; the outcome is unknown",
+                            + count(attempts) + "; the outcome is unknown" + onLimit,
                     cause);
         }
         String message = call.table().withAddress() + ": " + explain(call, attempts, cause);
@@ -241,7 +245,7 @@ record Failure(Kind kind, String code) {
                 call.changes()
                         ? new StoreException.Unsupported(message, cause)
                         : new StoreException.SchemaMismatch(message, cause);
-            default -> new StoreException.Unavailable(message, cause);
+            default -> new StoreException.Unavailable(message + onLimit, cause);
         };
     }
 

@@ -303,11 +303,18 @@ public final class Database implements AutoCloseable {
             return work.run(new Session(handle));
         } catch (SQLException | JdbiException e) {
             if (isLate.isDone()) {
-                throw new SQLException("no answer within " + limit.toSeconds() + " s", "08006", e);
+                throw new LimitReached(limit, e);
             }
             throw e;
         } finally {
             isLate.complete(false);
+        }
+    }
+
+    /** We have closed the connection ourselves, so the driver's error says nothing about the database. */
+    static final class LimitReached extends SQLException {
+        LimitReached(Duration limit, Exception closed) {
+            super("no answer within " + limit.toSeconds() + " s", "08006", closed);
         }
     }
 

@@ -94,8 +94,10 @@ public final class SqlErrors {
         if (rolledBack != null && (!request.changes() || isReportedByServer(cause))) {
             return new StoreException.Unavailable(what + "; nothing was changed: " + rolledBack, cause);
         }
-        String unexplained =
-                what + " from " + database + (cause.getCause() == null ? "" : ": " + Causes.describeRoot(cause));
+        String unexplained = cause instanceof Database.LimitReached
+                ? about + cause.getMessage() + " from " + database + ". The command's deadline left no more time for"
+                        + " this request, so give a longer --deadline if the database is merely slow"
+                : what + " from " + database + (cause.getCause() == null ? "" : ": " + Causes.describeRoot(cause));
         if (request.changes()) {
             return new StoreException.OutcomeUnknown(unexplained + "; the outcome is unknown", cause);
         }

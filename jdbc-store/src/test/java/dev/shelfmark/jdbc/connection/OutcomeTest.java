@@ -28,6 +28,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -413,5 +414,23 @@ final class OutcomeTest {
         }
         assertThat(listener.requests)
                 .containsExactly("commit 2", "read.all 2", "read.changes 1", "cluster 0", "purge 0", "read.all 0");
+    }
+
+    @Test
+    void aRequestThatTheCommandsDeadlineEndsSaysSoAndSucceedsWithALongerOne() {
+        StoreContext context = TestDatabase.context(database.settings("owner"), Duration.ZERO, StoreListener.NONE);
+        try (Database slow = new Database(JdbcStoreConfig.of(context.config()), context)) {
+            Runnable request = () -> slow.run(
+                    Request.read("sleep", ""),
+                    session -> session.update("select pg_sleep(3)").execute());
+
+            slow.limitRequests(() -> Optional.of(Duration.ofSeconds(1)));
+            assertThatThrownBy(request::run)
+                    .isInstanceOf(StoreException.Unavailable.class)
+                    .hasMessageContainingAll("no answer within 1 s", "give a longer --deadline");
+
+            slow.limitRequests(() -> Optional.of(Duration.ofMinutes(1)));
+            request.run();
+        }
     }
 }

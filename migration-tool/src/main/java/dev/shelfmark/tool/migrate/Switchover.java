@@ -177,14 +177,15 @@ final class Switchover {
     /** Performs the switchover. The cluster may already be draining, if an earlier run was interrupted. */
     void move(Work work) {
         run.topic.requireUsable();
+        boolean isResumed = run.state.record().state() == route.draining();
         // Uploads pause even if the answer to this write never arrives.
+        long began = System.nanoTime();
         Deadline deadline = run.cancellation.endIn(run.options.deadline());
         run.state.move(route.draining(), route.command());
         ClusterRecord drained = run.state.record();
         run.progress.line(StateMeaning.name(route.draining())
                 + ": uploads and remote deletions pause now. The command will give up if this takes more than "
                 + run.options.deadline().toSeconds() + " s");
-        long began = System.nanoTime();
         try {
             brokers.await(drained, deadline);
             run.progress.line("all brokers have stopped writing metadata");
@@ -202,9 +203,10 @@ final class Switchover {
         }
         run.progress.line(String.format(
                 Locale.ROOT,
-                "%s: uploads were paused for %.1f s",
+                "%s: uploads were paused for %.1f s%s",
                 StateMeaning.name(route.to()),
-                (System.nanoTime() - began) / 1e9));
+                (System.nanoTime() - began) / 1e9,
+                isResumed ? " of this run, and since an earlier run began the pause" : ""));
     }
 
     /**
@@ -261,7 +263,8 @@ final class Switchover {
         Optional<String> refusal = fault ? Optional.empty() : refusal();
         String reason = fault
                 ? "internal error: " + failure
-                : refusal.orElseGet(() -> failure.getMessage() + brokers.silentBrokers());
+                : refusal.orElseGet(
+                        () -> failure.getMessage() + brokers.silentBrokers() + run.cancellation.adviceOn(failure));
         String previous = StateMeaning.name(route.from());
         String nextStep = refusal.isPresent()
                 ? ""

@@ -2,6 +2,7 @@ package dev.shelfmark.tool.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.BulkLoader.ImportPosition;
 import dev.shelfmark.store.admin.LoadClaim;
@@ -201,6 +202,40 @@ class MigrateCommandTest extends MigratingCluster {
         shell.brokers.onRegistered = () -> shell.brokers.registered.put(3, now().state() == ClusterState.IMPORTING);
 
         assertThat(migrate().exits(0).err()).containsPattern("uploads were paused for ([3-9]|\\d\\d+)\\.");
+    }
+
+    @Test
+    void thePauseIncludesTheWaitForItsFirstWrite() {
+        shell.provider.beforeRecord = next -> {
+            if (next.state() == ClusterState.DRAINING_TO_READY && now().state() == ClusterState.IMPORTING) {
+                Deadline.in(Duration.ofSeconds(5)).await(() -> false);
+            }
+        };
+
+        assertThat(migrate().exits(0).err()).containsPattern("uploads were paused for ([5-9]|\\d\\d+)\\.");
+    }
+
+    @Test
+    void aResumedCutoverSaysThatThePauseBeganEarlier() {
+        move(ClusterState.DRAINING_TO_READY);
+
+        assertThat(migrate().exits(0).err()).contains(" s of this run, and since an earlier run began the pause");
+    }
+
+    @Test
+    void aCallToKafkaThatTheDeadlineEndsSaysSoAndSucceedsWithALongerOne() {
+        deadline = "2";
+        shell.brokers.onDescribed = () -> {
+            if (now().state() == ClusterState.DRAINING_TO_READY && deadline.equals("2")) {
+                Deadline.in(Duration.ofSeconds(2)).await(() -> false);
+                throw CommandException.kafka("no answer from the brokers", new TimeoutException("late"));
+            }
+        };
+
+        assertThat(migrate().err()).contains("earlier state (importing)", "give a longer --deadline");
+
+        deadline = "60";
+        migrate().exits(0);
     }
 
     @Test

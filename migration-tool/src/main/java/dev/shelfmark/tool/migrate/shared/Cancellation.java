@@ -6,6 +6,7 @@ import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.time.Duration;
 import java.util.Optional;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +51,15 @@ public final class Cancellation {
     public Optional<Duration> requestLimit() {
         return Optional.ofNullable(deadline)
                 .map(end -> Duration.ofNanos(Math.max(end.nanosLeft() / 2, SHORTEST_REQUEST.toNanos())));
+    }
+
+    /** Returns a sentence to add to a failure if the deadline has ended a call to Kafka, and otherwise nothing. */
+    public String adviceOn(RuntimeException failure) {
+        Deadline end = deadline;
+        return end != null && end.passed() && failure.getCause() instanceof TimeoutException
+                ? ". The command's deadline left no more time for this request, so give a longer --deadline if the"
+                        + " brokers are merely slow"
+                : "";
     }
 
     /** Records a delay, in words that complete "the deadline passed while", because a longer deadline would not cure it. */
