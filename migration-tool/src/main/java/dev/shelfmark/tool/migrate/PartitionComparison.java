@@ -83,6 +83,20 @@ final class PartitionComparison {
     }
 
     /**
+     * Checks that an import has stored each of Kafka's highest offsets. The catalogue's answers can hide a wrong one
+     * for now, because they also take it from the finished segments, until retention deletes those. A withdrawn offset
+     * differs on purpose.
+     */
+    void compareStoredOffsets() {
+        kafka.highestOffsets().forEach((epoch, theirs) -> {
+            Long ours = catalogue.summary().storedOffsets().get(epoch);
+            if (ours == null || (!ours.equals(theirs) && ours != PartitionSummary.WITHDRAWN)) {
+                recordDifference("highest offset of epoch " + epoch, theirs, ours);
+            }
+        });
+    }
+
+    /**
      * Compares the segment lists of an epoch. The catalogue may list more segments, because Kafka's cache can lose a
      * segment from an epoch's list.
      */

@@ -86,10 +86,11 @@ final class Verification {
                     misplaced.add(run.key(partition));
                 }
             }
-            List<TopicIdPartition> changed = readEach(
-                    readByKafka,
-                    (partition, catalogue) ->
-                            compare(Objects.requireNonNull(caches.get(partition)), partition, catalogue));
+            List<TopicIdPartition> changed = readEach(readByKafka, (partition, catalogue) -> {
+                KafkaCache cache = Objects.requireNonNull(caches.get(partition));
+                // No broker asks for the offsets of a deleted topic, and a repair may have removed its summaries.
+                compare(cache, partition, catalogue, topics.contains(partition.topicId()));
+            });
             changed.forEach(partition -> different.put(
                     run.key(partition), partition.topicPartition() + ", which another process is writing to"));
         });
@@ -176,10 +177,18 @@ final class Verification {
 
     /** Compares one partition, and adds the outcome to the results. */
     void compare(KafkaCache cache, TopicIdPartition partition, PartitionIndex catalogue) {
+        compare(cache, partition, catalogue, false);
+    }
+
+    private void compare(
+            KafkaCache cache, TopicIdPartition partition, PartitionIndex catalogue, boolean withStoredOffsets) {
         checkCancelled.run();
         PartitionKey key = run.key(partition);
         PartitionComparison comparison = new PartitionComparison(cache, catalogue, partition, key);
         comparison.compare();
+        if (withStoredOffsets) {
+            comparison.compareStoredOffsets();
+        }
         partitions++;
         questions += comparison.questions;
         if (comparison.difference != null) {

@@ -10,21 +10,15 @@ import dev.shelfmark.servers.PostgresServer;
 import dev.shelfmark.servers.StoreProviders;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionDeletion;
-import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.Retention;
-import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,8 +27,6 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
@@ -77,36 +69,15 @@ final class ComparisonTest {
     @Nested
     final class Strictness {
 
-        private BiFunction<PartitionSummary, List<SegmentRecord>, PartitionSummary> tampering =
-                (summary, rows) -> summary;
+        private final TamperedStore tampered = new TamperedStore();
 
-        private ImportFixture imported(
-                BiFunction<PartitionSummary, List<SegmentRecord>, PartitionSummary> afterImport) {
+        private ImportFixture imported(TamperedStore.Tampering afterImport) {
             tier(0, 3, 2);
-            ImportFixture catalogue = new ImportFixture(topic, directory, tampered(ImportFixture.storeInMemory()));
+            ImportFixture catalogue = new ImportFixture(topic, directory, tampered.store);
             catalogue.runAll(100);
             assertThat(catalogue.verify()).startsWith("3 partitions match");
-            tampering = afterImport;
+            tampered.tamper(1, afterImport);
             return catalogue;
-        }
-
-        @SuppressWarnings("unchecked") // The arguments of CatalogueStore.read.
-        private CatalogueStore tampered(CatalogueStore store) {
-            InvocationHandler handler = (proxy, method, arguments) -> {
-                if (method.isDefault()) {
-                    return InvocationHandler.invokeDefault(proxy, method, arguments);
-                }
-                if (!method.getName().equals("read") || ((PartitionKey) arguments[0]).partition() != 1) {
-                    return method.invoke(store, arguments);
-                }
-                List<SegmentRecord> rows = new ArrayList<>();
-                PartitionSummary summary = tampering.apply(
-                        store.read((PartitionKey) arguments[0], (Selection) arguments[1], rows::add), rows);
-                rows.forEach((Consumer<SegmentRecord>) arguments[2]);
-                return summary;
-            };
-            return (CatalogueStore)
-                    Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {CatalogueStore.class}, handler);
         }
 
         @Test

@@ -4,6 +4,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
@@ -18,6 +21,9 @@ public final class KafkaCache {
 
     private final RemotePartitionMetadataStore store = new RemotePartitionMetadataStore();
     private final TopicIdPartition partition;
+    /** Every epoch that the events have named, because Kafka's cache cannot list its epochs. */
+    private final Set<Integer> epochs = new TreeSet<>();
+
     private boolean deleted;
 
     public KafkaCache(TopicIdPartition partition) {
@@ -30,6 +36,9 @@ public final class KafkaCache {
     public void handle(RemoteLogMetadata event) {
         if (!deleted) {
             store.handleRemoteLogMetadata(event);
+            if (event instanceof RemoteLogSegmentMetadata segment) {
+                epochs.addAll(segment.segmentLeaderEpochs().keySet());
+            }
             deleted = event instanceof RemotePartitionDeleteMetadata deletion
                     && deletion.state() == RemotePartitionDeleteState.DELETE_PARTITION_FINISHED;
         }
@@ -48,6 +57,15 @@ public final class KafkaCache {
     /** Kafka's {@code highestOffsetForEpoch}. */
     public Optional<Long> highestOffset(int epoch) {
         return query(() -> store.highestLogOffset(partition, epoch));
+    }
+
+    /** Returns the highest offset of every epoch that has one, even if all of the epoch's segments are deleted. */
+    public Map<Integer, Long> highestOffsets() {
+        Map<Integer, Long> highest = new TreeMap<>();
+        if (!deleted) {
+            epochs.forEach(epoch -> highestOffset(epoch).ifPresent(offset -> highest.put(epoch, offset)));
+        }
+        return highest;
     }
 
     /** Kafka's {@code listRemoteLogSegments}, as a new map by segment id. */
