@@ -47,9 +47,9 @@ final class TotalsQueryTest {
         Fixtures.commit(store, key, 0);
         database.execute(String.format(Locale.ROOT, """
                 insert into shelfmark.segment
-                select partition_id, gen_random_uuid(), i / 3 * 10, i / 3 * 10 + 9, 1, 1, 1, 1, 100, 1, least(i %% 3, 1), true,
-                       array[1], array[i / 3 * 10]
-                from shelfmark.topic_partition, generate_series(0, %d) i
+                select partition_id, gen_random_uuid(), first, first + 9, 1, 1, 1, 1, 100, 1, least(i %% 3, 1), true,
+                       array[1], array[first]
+                from shelfmark.topic_partition, generate_series(0, %d) i, lateral (select 4294960000 + i / 3 * 10 as first) offsets
                 where topic_id = '%s'""", segments - 1, key.topicId()));
         return new ListedPartition(key, "orders", 1, segments, PartitionDeletion.NONE);
     }

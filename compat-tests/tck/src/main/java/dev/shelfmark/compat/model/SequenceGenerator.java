@@ -15,7 +15,11 @@ final class SequenceGenerator {
             RemoteLogSegmentState.DELETE_SEGMENT_STARTED,
             RemoteLogSegmentState.DELETE_SEGMENT_FINISHED);
 
+    /** Where the logs begin: at zero, or just before their offsets outgrow a signed or an unsigned int. */
+    private static final long[] FIRST_OFFSETS = {0, (1L << 31) - 25, (1L << 32) - 25};
+
     private final Random random;
+    private final long firstOffset;
     private final Features features;
     private final boolean lineage;
     private final NavigableMap<Integer, Long> history = new TreeMap<>();
@@ -28,7 +32,8 @@ final class SequenceGenerator {
         this.random = new Random(seed);
         this.features = features;
         this.lineage = random.nextBoolean();
-        long start = 0;
+        this.firstOffset = FIRST_OFFSETS[Math.floorMod(seed, FIRST_OFFSETS.length)];
+        long start = firstOffset;
         for (int epoch = random.nextInt(3); history.size() < 5; epoch += 1 + random.nextInt(2)) {
             history.put(epoch, start);
             // An epoch is empty if its leader was replaced before it received a record.
@@ -72,6 +77,11 @@ final class SequenceGenerator {
         return added.get(random.nextInt(added.size()));
     }
 
+    /** Where the offsets are large, two sizes add up to more than an int. */
+    private int size() {
+        return firstOffset == 0 ? random.nextInt(50) : Integer.MAX_VALUE - random.nextInt(50);
+    }
+
     private boolean stale() {
         return features.staleLeaders() && random.nextInt(6) == 0;
     }
@@ -105,7 +115,7 @@ final class SequenceGenerator {
                         old.end(),
                         old.epochs(),
                         random.nextBoolean(),
-                        random.nextInt(50),
+                        size(),
                         random.nextInt(4));
         operations.add(new Operation.Add(repeat, stale()));
     }
@@ -119,7 +129,7 @@ final class SequenceGenerator {
             start = random.nextBoolean() ? other.start() : other.end() + 1;
             end = start + (random.nextBoolean() ? other.end() - other.start() : random.nextInt(30));
         } else {
-            start = random.nextInt(50);
+            start = firstOffset + random.nextInt(50);
             end = start + random.nextInt(30);
         }
         return new SegmentSpec(
@@ -128,7 +138,7 @@ final class SequenceGenerator {
                 end,
                 lineage ? slice(start, end) : wild(start, end),
                 random.nextInt(3) > 0,
-                random.nextInt(50),
+                size(),
                 random.nextInt(4));
     }
 

@@ -21,6 +21,7 @@ import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.PacedListing;
 import dev.shelfmark.store.admin.Pages;
 import dev.shelfmark.store.admin.PartitionScan;
+import dev.shelfmark.store.admin.Prefetched;
 import dev.shelfmark.store.admin.RecordedChange;
 import dev.shelfmark.store.admin.SegmentCriteria;
 import dev.shelfmark.store.admin.SegmentSum;
@@ -28,8 +29,10 @@ import dev.shelfmark.store.admin.TopicPattern;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -237,6 +240,81 @@ public abstract class ListingContract extends StoreContract {
                     .as("pages of %s", limit)
                     .containsExactlyInAnyOrderElementsOf(deleted);
         }
+    }
+
+    @Test
+    @DisplayName("In untidy partitions, the pages, scans, totals and excerpts agree with a plain list of the rows")
+    void untidyListings() {
+        List<UntidyPartition> partitions = new ArrayList<>(UntidyPartition.write(store(), cluster, 4));
+        for (UntidyPartition each : partitions) {
+            each.assertListings(listing);
+            each.assertExcerpts(listing);
+        }
+        Random random = new Random(1);
+        for (int limit = 1; limit <= partitions.size() + 1; limit++) {
+            Collections.shuffle(partitions, random);
+            assertThat(partitions(limit)).containsExactlyInAnyOrderElementsOf(listed(partitions));
+            assertScan(partitions, Prefetched.Scope.values()[limit % 3]);
+            partitions.forEach(each -> assertTotals(partitions, each, random));
+        }
+    }
+
+    private static List<ListedPartition> listed(List<UntidyPartition> partitions) {
+        return partitions.stream()
+                .map(each -> ListedPartition.of(each.key(), each.summary()))
+                .toList();
+    }
+
+    private void assertScan(List<UntidyPartition> partitions, Prefetched.Scope scope) {
+        Iterator<PartitionScan.Partition> scan = new PartitionScan(listing, () -> {})
+                .iterate(partitions.stream().map(UntidyPartition::key).toList(), scope);
+        for (UntidyPartition each : partitions) {
+            PartitionScan.Partition scanned = scan.next();
+            assertThat(scanned.segments(Kept.LIVE)).containsExactlyElementsOf(each.rows(Kept.LIVE));
+            assertThat(allOf(scanned)).containsExactlyInAnyOrderElementsOf(each.rows(row -> true));
+            assertThat(scanned.summary()).isEqualTo(each.summary());
+        }
+    }
+
+    /** Each bound is either absent or the value of a row, so that some row lies exactly on it. */
+    private void assertTotals(List<UntidyPartition> partitions, UntidyPartition source, Random random) {
+        Set<SegmentState> states = EnumSet.allOf(SegmentState.class);
+        states.removeIf(state -> random.nextInt(4) == 0);
+        long since = random.nextInt(3) == 0 ? source.anyRow().eventTimestampMs() : Long.MIN_VALUE;
+        long until = random.nextInt(3) == 0 ? source.anyRow().eventTimestampMs() : Long.MAX_VALUE;
+        long newest = random.nextInt(3) == 0 ? source.anyRow().maxTimestampMs() : Long.MAX_VALUE;
+        long logStart = random.nextInt(3) == 0 ? source.anyRow().endOffset() : Long.MIN_VALUE;
+        long newSinceMs = source.anyRow().eventTimestampMs();
+        SegmentCriteria criteria = new SegmentCriteria(states, since, until, newest, logStart);
+
+        assertThat(totals(listed(partitions), criteria, newSinceMs))
+                .as("%s", criteria)
+                .isEqualTo(partitions.stream()
+                        .map(each -> each.rows(Kept.LIVE).stream()
+                                .filter(row -> states.contains(row.state()))
+                                .filter(row -> since <= row.eventTimestampMs() && row.eventTimestampMs() <= until)
+                                .filter(row -> row.maxTimestampMs() <= newest && row.endOffset() >= logStart)
+                                .toList())
+                        .map(rows -> sum(rows, newSinceMs))
+                        .toList());
+    }
+
+    private static SegmentSum sum(List<SegmentRecord> rows, long newSinceMs) {
+        long[] timestamps = rows.stream()
+                .mapToLong(SegmentRecord::maxTimestampMs)
+                .filter(timestamp -> timestamp >= 0)
+                .toArray();
+        return new SegmentSum(
+                rows.size(),
+                rows.stream().mapToLong(SegmentRecord::sizeInBytes).sum(),
+                rows.stream().mapToLong(SegmentRecord::startOffset).min().orElse(-1),
+                rows.stream().mapToLong(SegmentRecord::endOffset).max().orElse(-1),
+                LongStream.of(timestamps).min().orElse(-1),
+                LongStream.of(timestamps).max().orElse(-1),
+                rows.stream()
+                        .filter(row -> row.finished() && row.eventTimestampMs() >= newSinceMs)
+                        .mapToLong(SegmentRecord::sizeInBytes)
+                        .sum());
     }
 
     @Test

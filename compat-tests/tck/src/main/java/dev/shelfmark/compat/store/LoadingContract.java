@@ -5,19 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
+import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.ImportPosition;
 import dev.shelfmark.store.admin.BulkLoader.LoadResult;
+import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.admin.PartitionLoad;
 import dev.shelfmark.store.cluster.ClusterState;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -48,6 +52,36 @@ public abstract class LoadingContract extends StoreContract {
         assertThat(loader.setPosition(source, new ImportPosition("topic", nextOffset)))
                 .isEqualTo(LoadResult.LOADED);
         assertThat(loader.positions()).containsEntry(source, new ImportPosition("topic", nextOffset));
+    }
+
+    @Test
+    @DisplayName("Untidy partitions are loaded unchanged, also from beyond the source's offset 2^32")
+    void untidyLoads() {
+        String clusterId = newClusterId();
+        setState(harness(), clusterId, ClusterState.IMPORTING, 1);
+        BulkLoader loader = claim(clusterId);
+        List<PartitionLoad> loads = new ArrayList<>();
+        for (UntidyPartition original : UntidyPartition.write(store(), cluster, 4)) {
+            List<SegmentRecord> rows = original.rows(Kept.LIVE).stream()
+                    .limit(loader.maxSegmentsPerLoad())
+                    .toList();
+            PartitionKey key = new PartitionKey(clusterId, original.key().topicId(), loads.size());
+            long nextOffset = (1L << 32) + loads.size();
+            loads.add(new PartitionLoad(key, 0, original.summary(), rows, List.of(), Set.of(), SOURCE, nextOffset));
+        }
+
+        assertThat(loader.load(loads)).isEqualTo(LoadResult.LOADED);
+        setPosition(loader, SOURCE, loads.get(1).nextOffset());
+
+        for (PartitionLoad load : loads) {
+            TestPartition.Snapshot read = new TestPartition(store(), load.key()).read(new Selection.All());
+            assertThat(read.summary()).isEqualTo(load.summary());
+            assertThat(read.segments()).containsExactlyInAnyOrderElementsOf(load.added());
+        }
+        assertThat(loader.progress(SOURCE))
+                .isEqualTo(loads.stream()
+                        .skip(2)
+                        .collect(Collectors.toMap(PartitionLoad::key, PartitionLoad::nextOffset)));
     }
 
     @Test

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.compat.store.TestPartition.Snapshot;
+import dev.shelfmark.store.BatchVersionReader;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
+import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -262,6 +264,47 @@ public abstract class ReadingContract extends StoreContract {
             assertThat(snapshot.segments()).containsExactlyInAnyOrderElementsOf(alone.segments());
         });
         assertThat(TestPartition.readSet(store(), Map.of())).isEmpty();
+    }
+
+    @Test
+    @DisplayName("In untidy partitions, every selection returns what a filter over all rows would")
+    void untidySelections() {
+        List<UntidyPartition> partitions = UntidyPartition.write(store(), cluster, 4);
+        partitions.forEach(UntidyPartition::assertSelections);
+
+        // Each partition has each kind of selection in one of the sets.
+        for (int round = 0; round < 8; round++) {
+            Map<PartitionKey, Selection.InSet> selections = new LinkedHashMap<>();
+            Map<PartitionKey, List<SegmentRecord>> expected = new LinkedHashMap<>();
+            for (UntidyPartition each : partitions) {
+                Selection.Overlapping range = each.anyRange();
+                int kind = Math.min(2, (round + selections.size()) % 4);
+                selections.put(
+                        each.key(),
+                        List.of(new Selection.SummaryOnly(), new Selection.All(), range)
+                                .get(kind));
+                expected.put(
+                        each.key(),
+                        List.of(List.<SegmentRecord>of(), each.rows(Kept.LIVE), each.rowsIn(range))
+                                .get(kind));
+            }
+            Map<PartitionKey, Snapshot> set = TestPartition.readSet(store(), selections);
+            for (UntidyPartition each : partitions) {
+                Snapshot read = Objects.requireNonNull(set.get(each.key()));
+                assertThat(read.summary()).isEqualTo(each.summary());
+                assertThat(read.segments())
+                        .as("%s of %s", selections.get(each.key()), each)
+                        .containsExactlyInAnyOrderElementsOf(expected.get(each.key()));
+            }
+        }
+        if (store() instanceof BatchVersionReader batch) {
+            List<PartitionKey> keys = new ArrayList<>(List.of(partition.key()));
+            partitions.forEach(each -> keys.add(each.key()));
+            assertThat(batch.versions(cluster, keys))
+                    .isEqualTo(partitions.stream()
+                            .collect(Collectors.toMap(
+                                    UntidyPartition::key, each -> each.summary().lastCommit())));
+        }
     }
 
     @Test
