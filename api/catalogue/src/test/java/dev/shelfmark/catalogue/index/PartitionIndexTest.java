@@ -31,7 +31,10 @@ class PartitionIndexTest {
     private static final Comparator<SegmentRecord> ORDER = Comparator.comparingLong(SegmentRecord::startOffset)
             .thenComparing(
                     Comparator.comparingLong(SegmentRecord::finishedVersion).reversed())
-            .thenComparingLong(segment -> segment.segmentId().getLeastSignificantBits());
+            .thenComparing(segment -> segment.segmentId().toString());
+
+    /** The logs begin just before their offsets outgrow 32 bits. */
+    private static final long FIRST_OFFSET = (1L << 32) - 30;
 
     @ParameterizedTest
     @ValueSource(ints = {5_000, 20_000})
@@ -74,7 +77,7 @@ class PartitionIndexTest {
             // A few changes leave most chunks as they are; very many are merged in several batches.
             int changes = random.nextInt(round % 2 == 0 ? 2 * ids : 4);
             for (int i = 0; i < changes; i++) {
-                SegmentRecord next = randomSegment(random, ids, offsets, round * 10_000L + i + 1);
+                SegmentRecord next = randomSegment(random, ids, offsets, FIRST_OFFSET + round * 10_000L + i, seed > 4);
                 span = Math.max(span, next.endOffset() - next.startOffset());
                 editor.put(next);
                 if (next.state().live()) {
@@ -144,23 +147,33 @@ class PartitionIndexTest {
         assertThat(index.nextWithTxnIndex(0, 20, SegmentRecord::startOffset)).isEmpty();
     }
 
-    private static SegmentRecord randomSegment(Random random, int ids, long offsets, long version) {
-        long start = (long) (random.nextDouble() * offsets);
+    /** Many ids differ only in one half, and half of them are negative numbers. */
+    private static UUID untidyId(int number) {
+        return new UUID(number % 3 - 1, number / 3 - 5);
+    }
+
+    /**
+     * @param sparse whether epochs rise along the log and all else that a chunk sums up is rare, so that a single segment
+     *     decides whether a search may skip its chunk
+     */
+    private static SegmentRecord randomSegment(Random random, int ids, long offsets, long version, boolean sparse) {
+        int oneIn = sparse ? ids / 15 : 3;
+        long start = FIRST_OFFSET + random.nextLong(offsets);
         long end = start + random.nextInt(random.nextInt(20) == 0 ? (int) (offsets / 4) + 1 : 12);
         TreeMap<Integer, Long> epochs = new TreeMap<>();
-        int epoch = random.nextInt(3);
+        int epoch = random.nextInt(oneIn) == 0 ? random.nextInt(4) : (int) ((start - FIRST_OFFSET) * 4 / offsets);
         epochs.put(epoch, start);
-        for (long at = start; random.nextInt(4) == 0 && at <= end; ) {
+        for (long at = start; random.nextInt(oneIn) == 0 && at <= end; ) {
             at += random.nextInt(4);
             epochs.put(++epoch, Math.min(at, end));
         }
         SegmentState state = SegmentState.ofCode(random.nextInt(4));
-        return SegmentRecord.builder(id(random.nextInt(ids)), start, end, LeaderEpochs.of(epochs))
+        return SegmentRecord.builder(untidyId(random.nextInt(ids)), start, end, LeaderEpochs.of(epochs))
                 .state(state)
                 .maxTimestampMs(random.nextLong())
-                .sizeInBytes(random.nextInt(1_000))
-                .txnIndexEmpty(random.nextBoolean())
-                .customMetadata(random.nextInt(3) == 0 ? CustomMetadata.of(new byte[] {(byte) version}) : null)
+                .sizeInBytes(random.nextInt(Integer.MAX_VALUE))
+                .txnIndexEmpty(random.nextInt(oneIn) > 0)
+                .customMetadata(random.nextInt(oneIn) == 0 ? CustomMetadata.of(new byte[] {(byte) version}) : null)
                 .brokerId(random.nextInt(9))
                 .eventTimestampMs(random.nextLong())
                 .version(version)
@@ -179,7 +192,7 @@ class PartitionIndexTest {
         assertThat(index.size()).isEqualTo(sorted.size());
         assertThat(all(index.list(Function.identity()))).isEqualTo(sorted);
         for (int number = 0; number < ids; number++) {
-            assertThat(editor.find(id(number))).isEqualTo(Optional.ofNullable(plain.get(id(number))));
+            assertThat(editor.find(untidyId(number))).isEqualTo(Optional.ofNullable(plain.get(untidyId(number))));
         }
         for (int epoch = 0; epoch < 6; epoch++) {
             int e = epoch;
@@ -191,11 +204,15 @@ class PartitionIndexTest {
                     .isEqualTo(ofEpoch.stream()
                             .mapToLong(SegmentRecord::sizeInBytes)
                             .sum());
+            assertThat(Optional.ofNullable(index.highestOffsets().get(epoch)))
+                    .isEqualTo(ofEpoch.stream()
+                            .filter(SegmentRecord::finished)
+                            .map(segment -> end(segment, e))
+                            .max(Long::compare));
             long offset = 0;
             for (int probe = 0; probe < 60; probe++) {
                 // Seek to a random offset and read on from there, as consumers do.
-                offset =
-                        probe % 6 == 0 ? (long) (random.nextDouble() * (offsets + 20)) - 2 : offset + random.nextInt(2);
+                offset = probe % 6 == 0 ? FIRST_OFFSET + random.nextLong(offsets + 20) - 2 : offset + random.nextInt(2);
                 long at = offset;
                 assertThat(index.lookup(epoch, offset, Function.identity()))
                         .as("epoch %d, offset %d", epoch, offset)
