@@ -19,6 +19,7 @@ import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -233,8 +234,12 @@ abstract class WatchedTopic extends TieredCluster {
         }
     }
 
+    MetricSnapshots scrape() {
+        return Objects.requireNonNull(monitor).metrics().collect();
+    }
+
     private Stream<GaugeSnapshot.GaugeDataPointSnapshot> samples(String name) {
-        return Objects.requireNonNull(monitor).metrics().collect().stream()
+        return scrape().stream()
                 .filter(metric -> metric.getMetadata().getName().equals("shelfmark_" + name))
                 .flatMap(metric -> ((GaugeSnapshot) metric).getDataPoints().stream());
     }

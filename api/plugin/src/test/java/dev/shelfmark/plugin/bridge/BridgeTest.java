@@ -329,6 +329,7 @@ final class BridgeTest {
         done(late);
         assertThat(inTopic(segment)).contains(RemoteLogSegmentState.COPY_SEGMENT_FINISHED);
         assertThat(inCatalogue(segment)).contains(SegmentState.COPY_SEGMENT_FINISHED);
+        assertThat(Plugins.metrics(broker)).containsEntry("bridge-writes-carried-over-total", 1.0);
         awaitAcknowledged();
     }
 

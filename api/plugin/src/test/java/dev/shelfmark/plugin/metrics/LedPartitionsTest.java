@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
@@ -29,6 +30,15 @@ final class LedPartitionsTest {
         metrics.onResignation(Set.of(moved));
         list(moved, 100);
         assertThat(metrics.getRemoteBytes()).isEqualTo(Map.of("orders", 30L));
+    }
+
+    @Test
+    void remoteBytesExceed32BitsInAPartitionAndInATopic() {
+        for (TopicIdPartition partition : List.of(led("orders", 0), led("orders", 0))) {
+            list(partition, Integer.MAX_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE);
+        }
+
+        assertThat(metrics.getRemoteBytes()).isEqualTo(Map.of("orders", 6L * Integer.MAX_VALUE));
     }
 
     @Test
@@ -63,19 +73,20 @@ final class LedPartitionsTest {
         return partition;
     }
 
-    private void list(TopicIdPartition partition, int bytes) {
+    private void list(TopicIdPartition partition, int... sizes) {
         List<RemoteLogSegmentMetadata> segments = Stream.of(RemoteLogSegmentState.values())
-                .map(state -> new RemoteLogSegmentMetadata(
-                        RemoteLogSegmentId.generateNew(partition),
-                        0,
-                        9,
-                        1,
-                        1,
-                        1,
-                        bytes,
-                        Optional.empty(),
-                        state,
-                        Map.of(0, 0L)))
+                .flatMap(state -> IntStream.of(sizes)
+                        .mapToObj(bytes -> new RemoteLogSegmentMetadata(
+                                RemoteLogSegmentId.generateNew(partition),
+                                0,
+                                9,
+                                1,
+                                1,
+                                1,
+                                bytes,
+                                Optional.empty(),
+                                state,
+                                Map.of(0, 0L))))
                 .toList();
         assertThat(metrics.trackSize(partition, segments.iterator()))
                 .toIterable()
