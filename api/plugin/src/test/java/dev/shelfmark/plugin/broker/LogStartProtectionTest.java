@@ -50,9 +50,12 @@ final class LogStartProtectionTest {
     })
     void whatADeletionHasLeftIsHiddenUnlessItMayBeTheStartOfTheLog(
             RemoteLogSegmentState state, long start, long inDeletion, boolean isHidden) {
-        var left = List.of(segment(state, start), segment(RemoteLogSegmentState.DELETE_SEGMENT_STARTED, inDeletion));
+        RemoteLogSegmentMetadata one = segment(state, start);
+        RemoteLogSegmentMetadata other = segment(RemoteLogSegmentState.DELETE_SEGMENT_STARTED, inDeletion);
 
-        assertThat(protection.mustHide(ORDERS, 0, left.iterator())).isEqualTo(isHidden);
+        for (var left : List.of(List.of(one, other), List.of(other, one))) {
+            assertThat(protection.mustHide(ORDERS, 0, left.iterator())).isEqualTo(isHidden);
+        }
     }
 
     private static RemoteLogSegmentMetadata segment(RemoteLogSegmentState state, long start) {

@@ -202,6 +202,14 @@ final class InspectionCommandsTest {
         assertThat(lookup("--offset", "5000").err()).contains("no segment matches");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {6, 9})
+    void lookupSucceedsIfAnyPartitionHasTheOffset(int partition) {
+        AuditFixture.of(shell.store(), "orders", partition).put(AuditFixture.finished(1, 5_000, 5_009));
+
+        shell.runConfigured("segments --topic orders --offset 5000").exits(0);
+    }
+
     @Test
     void lookupFindsASegmentByTimestamp() {
         assertThat(lookup("--timestamp", "2h").exits(0).out())
