@@ -120,7 +120,9 @@ final class DynamoDbFailuresTest {
                 .hasMessageContainingAll("busy (ThrottlingError for the commit to ", ") after 8 attempts");
     }
 
+    /** The timeout needs a thread of its own, because an interrupt does not end a read from a socket. */
     @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void aCommandsOwnLimitEndsAWaitBeforeTheConfiguredTimeouts() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             StoreAdministration administration = dynamoDb.administration(Map.of(

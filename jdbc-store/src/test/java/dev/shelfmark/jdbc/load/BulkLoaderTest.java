@@ -230,7 +230,10 @@ class BulkLoaderTest {
                 StoreAdministration distant = database.administration(
                         JdbcStoreConfig.URL,
                         "jdbc:postgresql://" + proxy.host() + ":" + proxy.port() + "/" + database.name()
-                                + "?sslmode=disable");
+                                + "?sslmode=disable",
+                        // If the limit does not work, the test fails after this time instead of ten minutes.
+                        JdbcStoreConfig.MIGRATION_TIMEOUT,
+                        "20000");
                 StoreAdministration patient = database.administration(JdbcStoreConfig.LOCK_TIMEOUT, "0")) {
             distant.limitRequests(() -> Optional.of(Duration.ofSeconds(3)));
             proxy.vanishAfter("with taken as");

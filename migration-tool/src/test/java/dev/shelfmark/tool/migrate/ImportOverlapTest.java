@@ -244,9 +244,12 @@ class ImportOverlapTest {
         throw new AssertionError("the reader did not wait for the load");
     }
 
-    private static void awaitState(Thread thread, Thread.State... states) {
+    private static void awaitState(Thread thread, Thread.State state) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
-        while (!List.of(states).contains(thread.getState()) && System.nanoTime() < deadline) {
+        while (thread.getState() != state) {
+            if (System.nanoTime() > deadline) {
+                throw new AssertionError("the reader never became " + state);
+            }
             LockSupport.parkNanos(100_000);
         }
     }

@@ -56,5 +56,7 @@ final class ChangedPrefixTest extends TieredCluster {
         }
 
         assertThat(check("").exits(1).out()).contains(",loss,", "'old/'", "'prod/'");
+        repair(" --yes --retire orders").exits(1);
+        assertThat(state(first)).isEqualTo(SegmentState.COPY_SEGMENT_FINISHED);
     }
 }
