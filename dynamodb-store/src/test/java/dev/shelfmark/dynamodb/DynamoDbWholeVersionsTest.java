@@ -33,6 +33,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.core.interceptor.Context;
 import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
@@ -157,6 +158,19 @@ final class DynamoDbWholeVersionsTest {
         assertNoAnswer(key, selection);
         PartitionSummary summary = storePutting(fresh).read(key, selection, unused -> {});
         assertThat(summary.highestOffsets()).isEqualTo(Map.of(4, 60L, 5, 99L));
+    }
+
+    /** The two epochs have an item each, so the newer item is once the first and once the last. */
+    @ParameterizedTest
+    @ValueSource(ints = {4, 100})
+    void anOldSummaryWithANewHighestOffsetIsNotReturned(int epoch) {
+        PartitionKey key = started();
+        commit(key, Commits.commit(1, 1, Map.of(4, 49L, 100, 99L), FINISHED));
+        Map<String, AttributeValue> old = item(key, ItemKeys.SUMMARY);
+        commit(key, Commits.commit(2, 1, Map.of(epoch, 200L)));
+        put(old);
+
+        assertNoAnswer(key, new Selection.SummaryOnly());
     }
 
     @ParameterizedTest

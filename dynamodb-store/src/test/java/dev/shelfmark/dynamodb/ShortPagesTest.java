@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.shelfmark.compat.store.Segments;
 import dev.shelfmark.compat.store.TestPartition;
 import dev.shelfmark.compat.store.UntidyPartition;
+import dev.shelfmark.dynamodb.connection.DynamoDbTable;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
@@ -22,6 +24,7 @@ import dev.shelfmark.store.cluster.ClusterState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -48,7 +51,10 @@ final class ShortPagesTest {
     @AutoClose
     private final DynamoDbFixture dynamoDb = new DynamoDbFixture();
 
-    private final CatalogueStore store = dynamoDb.store(StoreListener.NONE, new ExecutionInterceptor() {
+    private final StoreContext settings = dynamoDb.context(StoreListener.NONE, Map.of());
+
+    @AutoClose
+    private final DynamoDbTable table = new DynamoDbTable(settings, new ExecutionInterceptor() {
         private final AtomicInteger queries = new AtomicInteger();
 
         @Override
@@ -63,7 +69,13 @@ final class ShortPagesTest {
         }
     });
 
+    private final CatalogueStore store = newStore();
     private final StoreAdministration administration = store.administration();
+
+    /** A new store has yet to find out whether a partition's last commit is fully visible. */
+    private CatalogueStore newStore() {
+        return new DynamoDbCatalogueStore(table, settings.retention());
+    }
 
     @BeforeAll
     void createTable() {
@@ -73,7 +85,7 @@ final class ShortPagesTest {
     @Test
     void selectionsAndListingsAreComplete() {
         for (UntidyPartition partition : UntidyPartition.write(store, "untidy", 2)) {
-            partition.assertSelections();
+            partition.assertSelections(this::newStore);
             partition.assertListings(store.listing());
             partition.assertExcerpts(store.listing());
         }

@@ -728,6 +728,14 @@ class SegmentCatalogueTest {
         }
 
         @Test
+        void failsALookupOfTheHighestOffsetIfItsRecordIsLost() {
+            write(otherBroker, add(1, 0, 9), finish(1), add(2, 10, 19), finish(2));
+            store.lost = Set.of(id(2));
+
+            assertThatThrownBy(() -> lookup(broker, 0, 19)).isInstanceOf(StoreException.Corrupt.class);
+        }
+
+        @Test
         void showsAnotherBrokersCommitAtOnceEvenWhenCached() {
             write(otherBroker, add(1, 0, 9), finish(1));
             list(broker);

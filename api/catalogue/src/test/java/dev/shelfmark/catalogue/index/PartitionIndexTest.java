@@ -21,6 +21,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -145,6 +146,19 @@ class PartitionIndexTest {
                 finished(2, 20, 29, 2, Map.of(1, 20L)));
         assertThat(index.nextWithTxnIndex(0, 19, SegmentRecord::startOffset)).contains(10L);
         assertThat(index.nextWithTxnIndex(0, 20, SegmentRecord::startOffset)).isEmpty();
+    }
+
+    /** All segments are as long as the longest, and have the same offsets, so the first chunk only just reaches the offset. */
+    @Test
+    void aSearchBeginsWithTheFirstOfSeveralChunksThatStartAtTheSameOffset() {
+        PartitionIndex index = index(IntStream.range(0, 2 * SegmentChunk.MAX_SIZE)
+                .mapToObj(number -> finished(number, 10, 110, 1_000 - number, Map.of(0, 10L)).toBuilder()
+                        .txnIndexEmpty(number > 0)
+                        .build())
+                .toArray(SegmentRecord[]::new));
+
+        assertThat(index.nextWithTxnIndex(0, 110, SegmentRecord::segmentId)).contains(id(0));
+        assertThat(index.lookup(0, 110, SegmentRecord::segmentId)).contains(id(0));
     }
 
     /** Many ids differ only in one half, and half of them are negative numbers. */

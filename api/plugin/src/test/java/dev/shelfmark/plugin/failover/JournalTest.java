@@ -95,6 +95,23 @@ class JournalTest {
     }
 
     @Test
+    void numbersBeyond32BitsSurviveARestart() throws IOException {
+        long start = (1L << 53) + 1;
+        SegmentRecord segment = upload(start).segments().get(0).toBuilder()
+                .maxTimestampMs(now.toEpochMilli())
+                .eventTimestampMs(now.toEpochMilli() + 1)
+                .sizeInBytes(Integer.MAX_VALUE)
+                .build();
+        JournalEntry.Uploads large = new JournalEntry.Uploads(at(start + 9), Map.of(4, start - 1), List.of(segment));
+        start().append(ORDERS, large);
+
+        Journal restarted = start();
+
+        assertThat(restarted.uploads(ORDERS)).containsExactly(large);
+        assertThat(restarted.watermark(ORDERS)).isEqualTo(at(start + 9));
+    }
+
+    @Test
     void aJournalOfAnotherCatalogueIsDropped() throws IOException {
         start().append(ORDERS, upload(10));
 

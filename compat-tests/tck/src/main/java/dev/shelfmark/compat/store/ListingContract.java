@@ -507,6 +507,23 @@ public abstract class ListingContract extends StoreContract {
     }
 
     @Test
+    @DisplayName("An excerpt has all of the segments that share a start offset, unless it omits that offset")
+    void excerptsOfRepeatedUploads() {
+        List<SegmentRecord> written = partition.put(LongStream.range(0, 100)
+                .mapToObj(i -> Segments.finished(i / 5 * 10, i / 5 * 10 + 9))
+                .toArray(SegmentRecord[]::new));
+
+        Optional<Excerpt> found = listing.excerpts(List.of(new Excerpt.Request(partition.key(), -1, Long.MAX_VALUE)))
+                .get(0);
+
+        assertThat(found.stream())
+                .allSatisfy(excerpt -> assertThat(written)
+                        .filteredOn(segment -> !excerpt.omits(segment.startOffset(), segment.startOffset()))
+                        .isNotEmpty()
+                        .isSubsetOf(excerpt.segments()));
+    }
+
+    @Test
     @DisplayName("A partition's row has the stamp of its last commit")
     void stamp() {
         PartitionCommit commit = partition.next(Segments.started(0, 9)).stamped(new Random());

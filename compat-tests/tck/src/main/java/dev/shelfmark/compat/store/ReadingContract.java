@@ -270,10 +270,10 @@ public abstract class ReadingContract extends StoreContract {
     @DisplayName("In untidy partitions, every selection returns what a filter over all rows would")
     void untidySelections() {
         List<UntidyPartition> partitions = UntidyPartition.write(store(), cluster, 4);
-        partitions.forEach(UntidyPartition::assertSelections);
+        partitions.forEach(each -> each.assertSelections(this::store));
 
-        // Each partition has each kind of selection in one of the sets.
-        for (int round = 0; round < 8; round++) {
+        // The partitions take turns at each kind of selection.
+        for (int round = 0; round < 32; round++) {
             Map<PartitionKey, Selection.InSet> selections = new LinkedHashMap<>();
             Map<PartitionKey, List<SegmentRecord>> expected = new LinkedHashMap<>();
             for (UntidyPartition each : partitions) {

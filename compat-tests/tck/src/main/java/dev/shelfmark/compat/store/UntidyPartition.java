@@ -3,6 +3,7 @@ package dev.shelfmark.compat.store;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.compat.store.TestPartition.Snapshot;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.Generations;
 import dev.shelfmark.store.LeaderEpochs;
@@ -26,7 +27,9 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -41,17 +44,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class UntidyPartition {
 
-    /** Where the log begins, and how many offsets a segment has at most. */
-    private record Scale(long first, long length) {}
+    /** Where the log begins, how many offsets a segment has at most, and how many in six repeat a start offset. */
+    private record Scale(long first, long length, int repeats) {}
 
     /** Long segments, a log that crosses 2^31, one whose offsets gain a digit, and offsets that no double can hold. */
     private static final List<Scale> SCALES = List.of(
-            new Scale(0, 9_000_000_000L),
-            new Scale((1L << 31) - 150, 10),
-            new Scale(1_000_000_000_000L - 150, 10),
-            new Scale((1L << 62) + 1, 10));
+            new Scale(0, 9_000_000_000L, 1),
+            new Scale((1L << 31) - 50, 10, 4),
+            new Scale(1_000_000_000_000L - 150, 10, 1),
+            new Scale((1L << 62) + 1, 10, 3));
 
     private static final int SEGMENTS = 70;
+    private static final int LAST_COMMIT = 8;
     private static final int QUESTIONS = 20;
     private static final long NOW_MS = 1_800_000_000_000L;
 
@@ -66,10 +70,16 @@ public final class UntidyPartition {
         partition = new TestPartition(store, new PartitionKey(clusterId, randomId(), seed));
         long version = seed % 2 == 0 ? (1L << 32) - 40 : Generations.firstVersion(NOW_MS / 1_000) + 1;
         apply(new PartitionCommit(0, summary.with(version, new TreeMap<>()), List.of(), List.of()));
-        write(log(SCALES.get(seed % SCALES.size())));
-        write(some(15, rows(row -> row.state().live())).stream()
-                .map(row -> Segments.in(SegmentState.values()[row.state().ordinal() + 1], row))
-                .toList());
+        List<SegmentRecord> log = log(SCALES.get(seed % SCALES.size()));
+        write(log.subList(LAST_COMMIT, log.size()), 1);
+        write(
+                some(15, rows(row -> row.state().live())).stream()
+                        .map(row ->
+                                Segments.in(SegmentState.values()[row.state().ordinal() + 1], row))
+                        .toList(),
+                1);
+        // A store may have to check each read against the last commit, so that one has segments from all over the log.
+        write(log.subList(0, LAST_COMMIT), LAST_COMMIT);
     }
 
     /** Writes partitions with the seeds from 0 to {@code count - 1}. Four of them have every scale of offsets. */
@@ -92,7 +102,7 @@ public final class UntidyPartition {
                         .state(state)
                         .txnIndexEmpty(txnIndexEmpty)
                         .build());
-                start = random.nextInt(6) == 0 ? start : end + 1 + random.nextInt(4) / 3;
+                start = random.nextInt(6) < scale.repeats() ? start : end + 1 + random.nextInt(4) / 3;
             }
         }
         // Stores must not rely on the order in which the rows arrive.
@@ -112,10 +122,11 @@ public final class UntidyPartition {
                 .brokerId(random.nextInt(9));
     }
 
-    private void write(List<SegmentRecord> changes) {
-        int most = Math.min(16, partition.store().maxSegmentsPerCommit());
+    private void write(List<SegmentRecord> changes, int leastPerCommit) {
         for (int from = 0; from < changes.size(); ) {
-            int to = Math.min(changes.size(), from + 1 + random.nextInt(most));
+            int size = Math.min(
+                    leastPerCommit + random.nextInt(16), partition.store().maxSegmentsPerCommit());
+            int to = Math.min(changes.size(), from + size);
             SegmentRecord last = changes.get(to - 1);
             int epoch = last.leaderEpochs().lastEpoch();
             boolean raises = last.endOffset() > summary.highestOffsets().getOrDefault(epoch, -1L);
@@ -175,40 +186,50 @@ public final class UntidyPartition {
                 row.finished() && row.startOffset() <= range.lastOffset() && range.firstOffset() <= row.endOffset());
     }
 
-    /** Asserts that every kind of selection returns what a filter over the plain list does. */
-    public void assertSelections() {
-        assertSelects(new Selection.SummaryOnly(), List.of());
-        assertSelects(new Selection.All(), rows(Kept.LIVE));
+    /**
+     * Asserts that every kind of selection returns what a filter over the plain list does.
+     *
+     * @param readers is asked for a store before each read
+     */
+    public void assertSelections(Supplier<CatalogueStore> readers) {
+        Function<Selection, Snapshot> reader =
+                selection -> partition.through(readers.get()).read(selection);
+        assertSelects(reader, new Selection.SummaryOnly(), List.of());
+        assertSelects(reader, new Selection.All(), rows(Kept.LIVE));
         for (int i = 0; i < QUESTIONS; i++) {
             long offset = anyOffset();
             Predicate<SegmentRecord> holds = row -> row.startOffset() <= offset && offset <= row.endOffset();
             assertSelects(
+                    reader,
                     new Selection.Holding(offset),
                     rows(holds.and(row -> row.state().live())));
-            assertSelects(new Selection.Holding(offset, true), rows(holds.and(SegmentRecord::finished)));
+            assertSelects(reader, new Selection.Holding(offset, true), rows(holds.and(SegmentRecord::finished)));
             Selection.Overlapping range = anyRange();
-            assertSelects(range, rowsIn(range));
-            assertPageWithTxnIndex(offset, null);
-            assertPageWithTxnIndex(anyOffset(), anyRow());
+            assertSelects(reader, range, rowsIn(range));
+            assertPageWithTxnIndex(reader, offset, null);
+            assertPageWithTxnIndex(reader, anyOffset(), anyRow());
         }
         for (PartitionCommit commit : some(4, commits)) {
-            assertChangesSince(commit.summary().version() - random.nextInt(2));
+            assertChangesSince(reader, commit.summary().version() - random.nextInt(2));
             List<SegmentRecord> wanted = some(commit.segments().size(), List.copyOf(rows.values()));
             assertSelects(
+                    reader,
                     new Selection.ById(
                             wanted.stream().map(SegmentRecord::segmentId).collect(Collectors.toSet())),
                     wanted);
         }
     }
 
-    private List<SegmentRecord> assertSelects(Selection selection, List<SegmentRecord> expected) {
-        TestPartition.Snapshot read = partition.read(selection);
+    private List<SegmentRecord> assertSelects(
+            Function<Selection, Snapshot> reader, Selection selection, List<SegmentRecord> expected) {
+        Snapshot read = reader.apply(selection);
         assertThat(read.segments()).as("%s of %s", selection, this).containsExactlyInAnyOrderElementsOf(expected);
         assertThat(read.summary()).as("%s of %s", selection, this).isEqualTo(summary);
         return read.segments();
     }
 
-    private void assertPageWithTxnIndex(long offset, @Nullable SegmentRecord after) {
+    private void assertPageWithTxnIndex(
+            Function<Selection, Snapshot> reader, long offset, @Nullable SegmentRecord after) {
         List<SegmentRecord> matches = rows(row -> row.finished()
                 && !row.txnIndexEmpty()
                 && row.endOffset() >= offset
@@ -216,12 +237,12 @@ public final class UntidyPartition {
         int limit = any(limitsFor(matches.size()));
         Selection page = new Selection.WithTxnIndex(
                 offset, limit, after == null ? null : new Selection.Position(after.startOffset(), after.segmentId()));
-        assertThat(assertSelects(page, matches.stream().limit(limit).toList()))
+        assertThat(assertSelects(reader, page, matches.stream().limit(limit).toList()))
                 .isSortedAccordingTo(ReadingContract.BY_POSITION);
     }
 
-    private void assertChangesSince(long version) {
-        TestPartition.Snapshot read = partition.read(new Selection.ChangedSince(version));
+    private void assertChangesSince(Function<Selection, Snapshot> reader, long version) {
+        Snapshot read = reader.apply(new Selection.ChangedSince(version));
         assertThat(read.segments())
                 .as("changes of %s since %d", this, version)
                 .containsExactlyInAnyOrderElementsOf(rows(row -> row.version() > version));
