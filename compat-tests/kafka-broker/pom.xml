@@ -16,6 +16,7 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <kafka.broker.version>4.4.0</kafka.broker.version>
+    <kafka.broker.directory>${project.build.directory}/kafka-${kafka.broker.version}</kafka.broker.directory>
     <!-- Kafka's release adds this binding. Its version must match Kafka's log4j-core. -->
     <log4j.version>2.25.5</log4j.version>
   </properties>
@@ -65,7 +66,7 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <silent>true</silent>
-              <outputDirectory>${project.build.directory}/kafka-${kafka.broker.version}/libs</outputDirectory>
+              <outputDirectory>${kafka.broker.directory}/libs</outputDirectory>
             </configuration>
           </execution>
         </executions>

@@ -291,7 +291,7 @@ public final class Quickstart implements Callable<Integer> {
         narrator.say("Left running (--keep):");
         narrator.say("    Kafka        " + kafka.bootstrapServers() + "  (log: "
                 + kafka.broker(1).log() + ")");
-        narrator.say("    read it      java -cp '" + KafkaDistribution.locate().classPath() + "' \\");
+        narrator.say("    read it      java -cp '" + KafkaDistribution.locate().directory() + "/libs/*' \\");
         narrator.say("                   org.apache.kafka.tools.consumer.ConsoleConsumer --bootstrap-server "
                 + kafka.bootstrapServers() + " --topic " + TOPIC + " --from-beginning");
         String login = store == Store.jdbc
