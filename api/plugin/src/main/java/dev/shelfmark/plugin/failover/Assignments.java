@@ -40,10 +40,7 @@ final class Assignments {
         topicNames.remove(key);
     }
 
-    /**
-     * Whether Kafka has announced any partition, which shows that the controller has accepted this process as the
-     * broker.
-     */
+    /** Whether Kafka has announced any partition. */
     boolean hasBegun() {
         return hasBegun;
     }

@@ -1,6 +1,7 @@
 package dev.shelfmark.plugin.guard;
 
 import dev.shelfmark.catalogue.CheckedServer;
+import dev.shelfmark.plugin.broker.BrokerState;
 import dev.shelfmark.plugin.broker.LogDirectories;
 import dev.shelfmark.plugin.config.PluginEnvironment;
 import dev.shelfmark.plugin.config.StateDirectory;
@@ -87,7 +88,8 @@ public final class DatabaseCheck {
         this.checkpointWriter = environment.pool(broker.brokerId(), "checkpoint", 1, 1);
         this.checkpoints = new Checkpoints(broker, stateDirectory, checkpointWriter);
         this.registration = new OwnRegistration(store, broker);
-        this.duplicates = new DuplicateBrokerCheck(broker, registration, failover::hasAssignments, ticker);
+        this.duplicates = new DuplicateBrokerCheck(
+                broker, registration, () -> failover.hasAssignments() && !BrokerState.isStarting(), ticker);
         this.notices = new RefusalNotices(broker, registration);
         this.writer = new BrokerRecordWriter(store, broker, checkpoints, ticker);
         this.identity = new IdentityCheck(broker, checkpoints, duplicates, new NewAddressCheck(store, broker));

@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
 /**
  * Ensures that only one process writes as this broker. A process that finds the broker registered to another process
  * asks whether that process is still running ({@link LivenessProbe}), and may only read in the meantime. Kafka has
- * <em>accepted</em> a process once it has assigned partitions to it. With a poll every 5 s:
+ * <em>accepted</em> a process once it has registered it and assigned partitions to it. With a poll every 5 s:
  *
  * <table>
  *   <caption>What a starting process finds</caption>
@@ -52,7 +52,7 @@ final class DuplicateBrokerCheck {
         PERMANENT
     }
 
-    /** @param isAcceptedByKafka whether Kafka has assigned partitions to this process, which shows that it is the registered broker */
+    /** @param isAcceptedByKafka whether Kafka has registered this process as the broker, and assigned partitions to it */
     DuplicateBrokerCheck(
             BrokerIdentity broker, OwnRegistration registration, BooleanSupplier isAcceptedByKafka, Ticker ticker) {
         this.broker = broker;

@@ -1,0 +1,26 @@
+package dev.shelfmark.plugin.broker;
+
+import java.lang.management.ManagementFactory;
+import javax.management.JMException;
+import javax.management.ObjectName;
+
+/** Reads from Kafka's metrics how far this broker has started. */
+public final class BrokerState {
+    private static final String MBEAN = "kafka.server:type=KafkaServer,name=BrokerState";
+    private static final int STARTING = 1;
+
+    private BrokerState() {}
+
+    /**
+     * Whether the broker is still waiting for the controller, which registers no second process under the same id. Kafka
+     * announces partitions even then. Returns false if a JMX filter hides the metric.
+     */
+    public static boolean isStarting() {
+        try {
+            Object state = ManagementFactory.getPlatformMBeanServer().getAttribute(new ObjectName(MBEAN), "Value");
+            return state instanceof Number number && number.intValue() == STARTING;
+        } catch (JMException hidden) {
+            return false;
+        }
+    }
+}
