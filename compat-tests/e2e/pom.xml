@@ -62,6 +62,12 @@
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- For bin/test-kafka. -->
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- For DocumentedSettingsTest. -->
     <dependency>
       <groupId>org.yaml</groupId>
@@ -124,25 +130,25 @@
                 <artifactItem>
                   <groupId>org.apache.kafka</groupId>
                   <artifactId>kafka-clients</artifactId>
-                  <version>4.2.1</version>
+                  <version>4.2.2</version>
                   <outputDirectory>${project.build.directory}/kafka-apis/4.2</outputDirectory>
                 </artifactItem>
                 <artifactItem>
                   <groupId>org.apache.kafka</groupId>
                   <artifactId>kafka-storage-api</artifactId>
-                  <version>4.2.1</version>
+                  <version>4.2.2</version>
                   <outputDirectory>${project.build.directory}/kafka-apis/4.2</outputDirectory>
                 </artifactItem>
                 <artifactItem>
                   <groupId>org.apache.kafka</groupId>
                   <artifactId>kafka-clients</artifactId>
-                  <version>4.3.1</version>
+                  <version>4.3.2</version>
                   <outputDirectory>${project.build.directory}/kafka-apis/4.3</outputDirectory>
                 </artifactItem>
                 <artifactItem>
                   <groupId>org.apache.kafka</groupId>
                   <artifactId>kafka-storage-api</artifactId>
-                  <version>4.3.1</version>
+                  <version>4.3.2</version>
                   <outputDirectory>${project.build.directory}/kafka-apis/4.3</outputDirectory>
                 </artifactItem>
               </artifactItems>
@@ -180,4 +186,45 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- bin/test-kafka runs some of this module's tests without Maven, so they are compiled although the others are not. -->
+      <id>quick</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <skip>false</skip>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>write-class-path</id>
+                <goals>
+                  <goal>build-classpath</goal>
+                </goals>
+                <phase>package</phase>
+                <configuration>
+                  <outputFile>${project.build.directory}/class-path</outputFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-resources-plugin</artifactId>
+            <configuration>
+              <skip>false</skip>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -39,7 +39,10 @@ public record KafkaVersion(String text) {
         if (TESTED.contains(text.replaceFirst("\\.[0-9]+$", ""))) {
             return Optional.empty();
         }
-        return Optional.of("Kafka's version is %s, but this release of Shelfmark was tested with Apache Kafka %s to %s"
-                .formatted(text, TESTED.get(0), TESTED.get(TESTED.size() - 1)));
+        return Optional.of(
+                ("Kafka's version is %s, but this release of Shelfmark was tested with Apache Kafka %s to %s."
+                                + " Test this Kafka with bin/test-kafka, unless you have done so already"
+                                + " (docs/design/kafka-assumptions.md#test-your-kafka)")
+                        .formatted(text, TESTED.get(0), TESTED.get(TESTED.size() - 1)));
     }
 }

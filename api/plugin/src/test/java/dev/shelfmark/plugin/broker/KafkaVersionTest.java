@@ -17,7 +17,8 @@ final class KafkaVersionTest {
     @ParameterizedTest
     @ValueSource(strings = {"3.8.1", "4.5.0", "4.40.0", "5.0.0", "4.4.0-SNAPSHOT", "7.9.0-ccs", "unknown"})
     void otherVersionsAreNamed(String version) {
-        assertThat(new KafkaVersion(version).untestedNote().orElseThrow()).contains(version, "3.9 to 4.4");
+        assertThat(new KafkaVersion(version).untestedNote().orElseThrow())
+                .contains(version, "3.9 to 4.4", "bin/test-kafka");
     }
 
     /** Fails when the build moves to a new Kafka, until that release is listed as tested. */

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Files as Kafka writes them. {@code KafkaVersionsBrokerTest} has those of real brokers. */
+/** Files as Kafka writes them. {@code FileScenarios} has those of real brokers. */
 class LogDirectoriesTest {
 
     /** No other test's broker has this id, so that none of them uses the MBeans of this one. */

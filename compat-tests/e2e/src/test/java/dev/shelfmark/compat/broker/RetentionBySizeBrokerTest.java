@@ -8,7 +8,6 @@ import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
 import dev.shelfmark.compat.harness.WriteFault;
 import dev.shelfmark.compat.remote.StoragePoint;
-import dev.shelfmark.plugin.broker.BrokerThread;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import java.nio.file.Path;
@@ -23,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Segments below the log start offset cost no further records. {@link KafkaVersionsBrokerTest} repeats the scenarios on each
+ * Segments below the log start offset cost no further records. {@link TaskScenarios} repeats the scenarios on each
  * supported release of Kafka.
  */
 @Tag("integration")
@@ -68,6 +67,7 @@ final class RetentionBySizeBrokerTest {
     private static void deletionsFail(JdbcCatalogue catalogue, TieredTopic topic) {
         List<SegmentRecord> rows = liveRows(catalogue, topic);
         Broker broker = topic.leader(0);
+        int earlierFailures = broker.logLines("failure injected by a test").size();
         broker.storage().failAt(StoragePoint.BEFORE_DELETE);
         long logStart;
         WriteFault.Injection lock = catalogue.inject(WriteFault.LOCKED);
@@ -80,7 +80,8 @@ final class RetentionBySizeBrokerTest {
         }
         TwoBrokers.eventually(
                 "two more passes to fail",
-                () -> assertThat(broker.logLines("failure injected by a test")).hasSizeGreaterThan(1));
+                () -> assertThat(broker.logLines("failure injected by a test"))
+                        .hasSizeGreaterThan(earlierFailures + 1));
         broker.storage().release(StoragePoint.BEFORE_DELETE);
         awaitNoRowsBelow(logStart, catalogue, topic);
         assertThat(topic.offsets(0).start()).as("the log start").isEqualTo(logStart);
@@ -127,10 +128,6 @@ final class RetentionBySizeBrokerTest {
                                 topic.cluster().broker(2).logLines("Incremented log start offset to " + logStart + " "))
                         .anyMatch(line -> line.contains(topic.partition(0).toString())));
 
-        assertThat(topic.cluster().broker(2).threadNames())
-                .map(BrokerThread::named)
-                .contains(BrokerThread.FOLLOWER);
-
         topic.lead(0, 2, List.of(2, 1));
 
         awaitNoRowsBelow(logStart, catalogue, topic);
@@ -175,7 +172,7 @@ final class RetentionBySizeBrokerTest {
         return logStart;
     }
 
-    private static long localBytes(TieredTopic topic) {
+    static long localBytes(TieredTopic topic) {
         Path log = topic.leader(0).data().resolve(topic.partition(0).toString());
         return FileTrees.names(log).stream()
                 .filter(name -> name.endsWith(".log"))

@@ -61,14 +61,14 @@ final class RetentionCasesBrokerTest {
     }
 
     /** These releases differ in what they count, in how often they add up sizes, and in who asks for the highest offset. */
-    static Stream<String> versions() {
-        return KafkaVersionsBrokerTest.versions().filter(version -> !version.matches("4\\.[0-2]\\..*"));
+    static Stream<KafkaDistribution> kafkas() {
+        return KafkaVersionsBrokerTest.namedOr("3.9.2,4.3.1,4.4.0");
     }
 
     @ParameterizedTest
-    @MethodSource("versions")
-    void retentionGivesUpExactlyWhatTheLimitRequires(String version) {
-        try (Cases cases = new Cases(KafkaDistribution.release(version), builder -> builder.brokers(2))) {
+    @MethodSource("kafkas")
+    void retentionGivesUpExactlyWhatTheLimitRequires(KafkaDistribution kafka) {
+        try (Cases cases = new Cases(kafka, builder -> builder.brokers(2))) {
             List<Log> racing = new ArrayList<>();
             for (int i = 0; i < RACING_TOPICS; i++) {
                 racing.add(cases.inBothTiersAndWithinItsLimit("racing-" + i));
@@ -362,7 +362,7 @@ final class RetentionCasesBrokerTest {
             limited.awaitNoRowsBefore(4);
             cut.awaitNoRowsBefore(8);
             shrunk.awaitNoRowsBefore(4);
-            if (!kafka.version().startsWith("3.9")) {
+            if (!kafka.isBefore("4.0")) {
                 eventually(
                         "the old objects to go",
                         () -> assertThat(turnedOff.topic.remoteSegments(0))
@@ -469,10 +469,10 @@ final class RetentionCasesBrokerTest {
                             .hasSizeBetween(log.segments.size() - 6, log.segments.size() - 2));
         }
 
-        /** Before 4.4, the restarted leader has never learned the highest tiered offset. */
+        /** Before 4.3.2, the restarted leader has never learned the highest tiered offset. */
         void copyingIsDisabled(Log log) {
             log.assertStartsAt(0);
-            if (kafka.isBefore("4.4")) {
+            if (kafka.isBefore("4.3") || kafka.version().matches("4\\.3\\.[01]")) {
                 eventually(
                         "the warning",
                         () -> assertThat(broker.logLines("copy task has not run"))

@@ -28,8 +28,7 @@ final class TrailWalk {
         this.page = Files.readString(Checkout.root().resolve("docs/guides/troubleshooting.md"));
     }
 
-    /** Returns the example's topic, which broker 2 leads and broker 1 follows. */
-    TieredTopic run() {
+    void run() {
         Broker leader = cluster.broker(2);
         runCommandOfThePage("DEBUG", leader);
         TieredTopic topic = cluster.create(kafka.suiting(TopicSpec.named("orders", 2)));
@@ -46,7 +45,6 @@ final class TrailWalk {
         assertThat(leader.logLines(LOGGER))
                 .as("the trail after it was switched off")
                 .hasSize(lines);
-        return topic;
     }
 
     private void assertTheExampleHappens(TieredTopic topic, Broker leader) {

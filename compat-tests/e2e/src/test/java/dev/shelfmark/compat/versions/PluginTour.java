@@ -2,12 +2,14 @@ package dev.shelfmark.compat.versions;
 
 import dev.shelfmark.CatalogueRemoteLogMetadataManager;
 import dev.shelfmark.compat.plugin.HarnessStoreProvider;
+import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 /** Calls every method of the plugin once and reports the results. Runs with any version of Kafka's classes. */
 public final class PluginTour implements Callable<List<String>> {
 
+    static final String WITHOUT_TXN_INDEX = " without a transaction index";
+
     private static final TopicIdPartition PARTITION = new TopicIdPartition(new Uuid(1, 2), 0, "orders");
 
     private final List<String> seen = new ArrayList<>();
@@ -38,8 +42,19 @@ public final class PluginTour implements Callable<List<String>> {
     /** Called by reflection, from a separate class loader. */
     public PluginTour() {}
 
+    /** A thread with an unknown name may wait only half a second, in which a busy machine does not even load the classes. */
     @Override
     public List<String> call() throws Exception {
+        String name = Thread.currentThread().getName();
+        Thread.currentThread().setName("shelfmark-tour");
+        try {
+            return startAndTour();
+        } finally {
+            Thread.currentThread().setName(name);
+        }
+    }
+
+    private List<String> startAndTour() throws Exception {
         InMemoryCatalogueStore.Database database = new InMemoryCatalogueStore.Database(Clock.systemUTC());
         try (CatalogueRemoteLogMetadataManager plugin = new CatalogueRemoteLogMetadataManager()) {
             Map<String, Object> settings = new HashMap<>(HarnessStoreProvider.settings(database));
@@ -64,7 +79,7 @@ public final class PluginTour implements Callable<List<String>> {
         update(plugin, id, RemoteLogSegmentState.COPY_SEGMENT_FINISHED);
         see("lookup", plugin.remoteLogSegmentMetadata(PARTITION, 1, 5).orElseThrow());
         see("lookup of nothing", plugin.remoteLogSegmentMetadata(PARTITION, 1, 10));
-        see("next", plugin.nextSegmentWithTxnIndex(PARTITION, 0, 0));
+        see("next", plugin.nextSegmentWithTxnIndex(PARTITION, 0, 0).orElse(null));
         see("highest", plugin.highestOffsetForEpoch(PARTITION, 0));
         see("list", plugin.listRemoteLogSegments(PARTITION).next());
         see("list of an epoch", plugin.listRemoteLogSegments(PARTITION, 1).next());
@@ -114,7 +129,23 @@ public final class PluginTour implements Callable<List<String>> {
     }
 
     private void see(String what, @Nullable Object answer) {
-        seen.add(what + ": " + answer);
+        seen.add(what + ": " + (answer instanceof RemoteLogSegmentMetadata segment ? describe(segment) : answer));
+    }
+
+    /** Kafka is free to change what its own {@code toString} prints. */
+    private static String describe(RemoteLogSegmentMetadata segment) {
+        List<Object> values = List.of(
+                segment.remoteLogSegmentId().id(),
+                segment.startOffset(),
+                segment.endOffset(),
+                segment.maxTimestampMs(),
+                segment.brokerId(),
+                segment.eventTimestampMs(),
+                segment.segmentSizeInBytes(),
+                segment.segmentLeaderEpochs(),
+                segment.customMetadata().map(custom -> Arrays.toString(custom.value())),
+                segment.state().name());
+        return values + (KafkaMapping.record(segment).txnIndexEmpty() ? WITHOUT_TXN_INDEX : "");
     }
 
     private static String failure(ThrowingRunnable call) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.catalogue.SegmentCatalogue;
+import dev.shelfmark.compat.broker.Checkout;
 import dev.shelfmark.compat.plugin.HarnessStoreProvider;
 import dev.shelfmark.store.CatalogueStore;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,19 +55,29 @@ class SupportedVersionsTest {
     /** Kafka 3.9 lacks the transaction index flag and the methods added in 4.0. */
     @Test
     void worksOnKafka39() throws Exception {
-        List<String> reference = new PluginTour().call();
         try (URLClassLoader older = loader("3.9")) {
-            List<String> seen = tour(older);
-            assertThat(seen)
-                    .hasSameSizeAs(reference)
-                    .anyMatch(line -> line.startsWith("lookup: RemoteLogSegmentMetadata"));
-            // Without the flag, any segment may have a transaction index, so the lookup finds one.
-            assertThat(seen.stream().filter(line -> !line.startsWith("next: ")).toList())
-                    .isEqualTo(reference.stream()
-                            .filter(line -> !line.startsWith("next: "))
-                            .map(line -> line.replace(", txnIdxEmpty=true", ""))
-                            .toList());
+            assertThat(tour(older)).isEqualTo(expectedTour(false));
         }
+    }
+
+    /** Returns the plugin's answers with the Kafka that we compile against, or what they are without the flag. */
+    static List<String> expectedTour(boolean hasTxnIndexFlag) throws Exception {
+        List<String> reference = new PluginTour().call();
+        // Without the flag, any segment may have a transaction index, so the search for one finds what the lookup does.
+        return hasTxnIndexFlag
+                ? reference
+                : reference.stream()
+                        .map(line -> line.startsWith("next: ") ? lookupAsNext(reference) : line)
+                        .map(line -> line.replace(PluginTour.WITHOUT_TXN_INDEX, ""))
+                        .toList();
+    }
+
+    private static String lookupAsNext(List<String> tour) {
+        return tour.stream()
+                .filter(line -> line.startsWith("lookup: "))
+                .findFirst()
+                .orElseThrow()
+                .replace("lookup: ", "next: ");
     }
 
     @Test
@@ -77,7 +89,7 @@ class SupportedVersionsTest {
         }
     }
 
-    private static List<String> tour(ClassLoader loader) throws Exception {
+    static List<String> tour(ClassLoader loader) throws Exception {
         return run(loader, PluginTour.class);
     }
 
@@ -97,16 +109,23 @@ class SupportedVersionsTest {
             }
         }
         assertThat(urls).as("jars in %s", APIS.resolve(version)).hasSize(2);
-        for (Class<?> with : List.of(
-                dev.shelfmark.CatalogueRemoteLogMetadataManager.class,
-                com.github.benmanes.caffeine.cache.Caffeine.class,
-                org.slf4j.Logger.class,
-                SegmentCatalogue.class,
-                CatalogueStore.class,
-                HarnessStoreProvider.class,
-                PluginTour.class)) {
-            urls.add(with.getProtectionDomain().getCodeSource().getLocation());
+        for (Path place : pluginAndTour()) {
+            urls.add(place.toUri().toURL());
         }
         return new URLClassLoader(urls.toArray(new URL[0]), ClassLoader.getPlatformClassLoader());
+    }
+
+    /** The class path of the tour, without Kafka. */
+    static List<Path> pluginAndTour() {
+        return Stream.of(
+                        dev.shelfmark.CatalogueRemoteLogMetadataManager.class,
+                        com.github.benmanes.caffeine.cache.Caffeine.class,
+                        org.slf4j.Logger.class,
+                        SegmentCatalogue.class,
+                        CatalogueStore.class,
+                        HarnessStoreProvider.class,
+                        PluginTour.class)
+                .map(Checkout::location)
+                .toList();
     }
 }

@@ -6,6 +6,7 @@ import dev.shelfmark.compat.broker.Ledger;
 import dev.shelfmark.compat.broker.TestCluster;
 import dev.shelfmark.compat.broker.TieredTopic;
 import dev.shelfmark.compat.broker.TopicSpec;
+import dev.shelfmark.tool.support.kafka.MetadataRecord;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -27,7 +28,7 @@ import org.awaitility.Awaitility;
  * deleted topic and an unfinished upload. The import's tests read the result. See docs/development/compatibility-suite.md for how
  * to run this program.
  */
-final class GoldenTopics {
+public final class GoldenTopics {
 
     private static final String TOPIC = "__remote_log_metadata";
     private static final int METADATA_PARTITIONS = 3;
@@ -42,7 +43,10 @@ final class GoldenTopics {
             live(cluster, kafka);
             List<String> lines = new ArrayList<>();
             lines.add("# Kafka " + kafka.version() + ": metadata partition, offset, timestamp, value in Base64");
-            lines.addAll(dump(cluster));
+            for (MetadataRecord record : records(cluster)) {
+                lines.add(record.partition() + " " + record.offset() + " " + record.timestampMs() + " "
+                        + Base64.getEncoder().encodeToString(record.value()));
+            }
             Files.write(Path.of(arguments[1]), lines, StandardCharsets.UTF_8);
             System.out.println(lines.size() - 1 + " records of Kafka " + kafka.version());
         }
@@ -81,18 +85,12 @@ final class GoldenTopics {
         }
     }
 
-    /** Kafka 4.0 has another setting for small segments. */
     private static TopicSpec spec(String name, KafkaDistribution kafka) {
-        TopicSpec spec = TopicSpec.named(name, 1);
-        if (!kafka.version().startsWith("4.0.")) {
-            return spec;
-        }
-        Map<String, String> config = new HashMap<>(spec.config());
-        config.put("segment.bytes", config.remove("internal.segment.bytes"));
-        return new TopicSpec(spec.name(), spec.replicas(), config);
+        return kafka.suiting(TopicSpec.named(name, 1));
     }
 
-    private static List<String> dump(TestCluster cluster) {
+    /** Returns all records of the metadata topic, none of which may have a key. */
+    public static List<MetadataRecord> records(TestCluster cluster) {
         Map<String, Object> config = new HashMap<>();
         config.put("bootstrap.servers", cluster.bootstrapServers());
         config.put("key.deserializer", ByteArrayDeserializer.class);
@@ -101,7 +99,7 @@ final class GoldenTopics {
         for (int partition = 0; partition < METADATA_PARTITIONS; partition++) {
             partitions.add(new TopicPartition(TOPIC, partition));
         }
-        List<String> lines = new ArrayList<>();
+        List<MetadataRecord> records = new ArrayList<>();
         try (KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(config)) {
             consumer.assign(partitions);
             consumer.seekToBeginning(partitions);
@@ -110,13 +108,14 @@ final class GoldenTopics {
                     .anyMatch(partition -> consumer.position(partition) < ends.getOrDefault(partition, 0L))) {
                 for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
                     if (record.key() != null) {
-                        throw new IllegalStateException("a record with a key, which this format does not keep");
+                        throw new IllegalStateException(
+                                TOPIC + " has a record with a key, which the command would drop");
                     }
-                    lines.add(record.partition() + " " + record.offset() + " " + record.timestamp() + " "
-                            + Base64.getEncoder().encodeToString(record.value()));
+                    records.add(new MetadataRecord(
+                            record.partition(), record.offset(), record.timestamp(), record.value()));
                 }
             }
         }
-        return lines;
+        return records;
     }
 }

@@ -1,0 +1,106 @@
+package dev.shelfmark.compat.broker;
+
+import static dev.shelfmark.compat.versions.NotTested.prepare;
+import static dev.shelfmark.compat.versions.NotTested.prepared;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.compat.broker.Call.Kind;
+import dev.shelfmark.compat.versions.NotTested;
+import java.time.Duration;
+import java.util.List;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+
+/** What Kafka tells the plugin when a broker starts and stops. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+abstract class StartAndStopScenarios extends KafkaScenarios {
+    /** Long, so that the original has time to answer the replacement's questions on a busy machine. */
+    private static final Duration POLL = Duration.ofSeconds(3);
+
+    StartAndStopScenarios(ClusterUnderTest shared) {
+        super(shared);
+    }
+
+    /** A new key keeps the cluster from starting, so we look at what the plugin has said before we give up. */
+    @Test
+    void passesNoNewKey() {
+        try {
+            shared.cluster();
+        } catch (NotTested e) {
+            if (configurations().isEmpty()) {
+                throw e;
+            }
+        }
+
+        assertThat(configurations()).as("the calls of configure").isNotEmpty();
+        assertThat(configurations().stream()
+                        .map(Call::detail)
+                        .filter(objection -> !objection.isEmpty())
+                        .distinct())
+                .as("the plugin's objections to the settings that Kafka has passed")
+                .isEmpty();
+    }
+
+    private List<Call> configurations() {
+        return shared.calls(CallLog.NO_TOPIC).of(Kind.CONFIGURE);
+    }
+
+    /** The journal forgets the uploads of a stopped partition, so a restarted broker would not notice their loss. */
+    @Test
+    @Order(1)
+    void stopsNoPartitionAtShutdown() {
+        List<TieredTopic> topics = List.of(tiered("alone", 2), tiered("led", 2, 1), tiered("followed", 1, 2));
+        topics.forEach(topic -> awaitCall(topic, 2, Kind.ANNOUNCE));
+
+        stop(broker(2));
+
+        assertThat(topics)
+                .filteredOn(topic -> !calls(topic).of(Kind.STOP).isEmpty())
+                .as("the topics for which Kafka has called onStopPartitions at shutdown")
+                .isEmpty();
+    }
+
+    /** As when an orchestrator starts a broker's successor too early. It comes last, since the original stays stopped. */
+    @Test
+    void tellsAReplacementFromACopy() {
+        TieredTopic topic = tiered("replaced", 1, 2);
+        Broker original = broker(2);
+        Broker replacement = prepared("format a disk", () -> shared.cluster().replacementOf(original));
+        replacement.configure("initial.broker.registration.timeout.ms", "600000");
+        replacement.configure("rlmm.config.cluster.state.poll.ms", Long.toString(POLL.toMillis()));
+        replacement.start();
+        try {
+            prepare("let a replacement take over", () -> {
+                runSideBySide(replacement);
+                original.stop();
+                shared.cluster().awaitUp(replacement);
+                topic.lead(0, 2, List.of(2, 1));
+            });
+            write(topic, 200);
+
+            topic.await(
+                    0,
+                    "tiered by a replacement that has started beside the original",
+                    now -> now.latestTiered() > RECORDS);
+        } finally {
+            replacement.kill();
+            shared.keepLog(replacement);
+        }
+    }
+
+    /** Leaves Kafka time to announce partitions to the replacement, and the plugin three more polls to take it for a copy. */
+    private static void runSideBySide(Broker replacement) {
+        Awaitility.await("the replacement to find the original")
+                .atMost(Duration.ofMinutes(3))
+                .until(() -> !replacement
+                        .logLines("another process is running as broker")
+                        .isEmpty());
+        Awaitility.await("the replacement to keep waiting")
+                .during(POLL.multipliedBy(7))
+                .atMost(Duration.ofMinutes(1))
+                .until(replacement::alive);
+    }
+}
