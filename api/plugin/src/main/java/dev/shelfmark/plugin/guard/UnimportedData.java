@@ -31,29 +31,32 @@ final class UnimportedData {
         if (!now.cluster().registeredAsNew() || hasUsedCatalogue(seen, now)) {
             return Optional.empty();
         }
-        return evidence(seen)
-                .map(evidence ->
-                        "cluster " + broker.clusterId() + " was registered as new and never imported, but " + evidence
-                                + "; if this is the right database, run 'shelfmark migrate'. If that refuses, set the cluster to"
-                                + " recovering and recover it: docs/guides/migration.md#metadata-is-missing");
+        if (seen != null && seen.source() == SourceOfTruth.TOPIC) {
+            return Optional.of(neverImported("this broker was using Kafka's metadata topic until now"));
+        }
+        try {
+            int tiered = logDirectories.countTieredLogs();
+            return tiered == 0
+                    ? Optional.empty()
+                    : Optional.of(neverImported(tiered + " logs of this broker have tiered data"));
+        } catch (IOException | RuntimeException e) {
+            // Kafka may be in the middle of deleting a log, so stay paused and let the next poll look again.
+            return Optional.of("cluster " + broker.clusterId() + " was registered as new, but this broker cannot check"
+                    + " that it has no tiered data from before, because Kafka's files cannot be read (" + e + "). If a"
+                    + " file's format stays unknown, use a Kafka that passes bin/test-kafka:"
+                    + " docs/design/kafka-assumptions.md#test-your-kafka");
+        }
+    }
+
+    private String neverImported(String evidence) {
+        return "cluster " + broker.clusterId() + " was registered as new and never imported, but " + evidence
+                + "; if this is the right database, run 'shelfmark migrate'. If that refuses, set the cluster to"
+                + " recovering and recover it: docs/guides/migration.md#metadata-is-missing";
     }
 
     /** Even if the broker has lost its checkpoint, its registration still shows that it has used the catalogue. */
     private boolean hasUsedCatalogue(@Nullable CatalogueCheckpoint seen, Observation now) {
         return (seen != null && seen.authoritative())
                 || now.coordination().broker(broker.brokerId()).registration().state() != BrokerRegistration.State.NONE;
-    }
-
-    private Optional<String> evidence(@Nullable CatalogueCheckpoint seen) {
-        if (seen != null && seen.source() == SourceOfTruth.TOPIC) {
-            return Optional.of("this broker was using Kafka's metadata topic until now");
-        }
-        try {
-            int tiered = logDirectories.countTieredLogs();
-            return tiered == 0 ? Optional.empty() : Optional.of(tiered + " logs of this broker have tiered data");
-        } catch (IOException | RuntimeException e) {
-            // Kafka may be in the middle of deleting a log, so stay paused and let the next poll look again.
-            return Optional.of("the logs of this broker cannot be read (" + e + ")");
-        }
     }
 }

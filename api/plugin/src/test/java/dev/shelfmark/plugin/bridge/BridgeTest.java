@@ -844,6 +844,22 @@ final class BridgeTest {
     }
 
     @Test
+    void aNewClusterWaitsForAsLongAsKafkasFilesHaveAnUnknownFormat(@TempDir Path logs, @TempDir Path state)
+            throws IOException {
+        Path file = Files.writeString(logs.resolve("log-start-offset-checkpoint"), "1\n0\n");
+        put(ClusterState.READY, CatalogueCondition.REGISTERED_AS_NEW);
+        broker.configure(settings("log.dir", logs.toString(), "state.directory", state.toString()));
+        broker.onPartitionLeadershipChanges(Set.of(partition), Set.of());
+
+        soon(() -> assertThatThrownBy(this::listed)
+                .hasMessageContaining(file + " has an unknown format")
+                .hasMessageEndingWith("bin/test-kafka: docs/design/kafka-assumptions.md#test-your-kafka"));
+
+        Files.writeString(file, "0\n0\n");
+        soon(() -> assertThat(broker.isReady(partition)).isTrue());
+    }
+
+    @Test
     void aBrokerThatHasUsedTheTopicRefusesADatabaseInWhichTheClusterIsNew(@TempDir Path logs) {
         start(ClusterState.IMPORTING, "log.dir", logs.toString());
 
