@@ -195,7 +195,8 @@ final class PartitionUpdateModelTest {
         }
         return new MetadataEvent.UpdateSegment(
                 dice < 6 ? id(random.nextInt(segments + 2)) : live.get(random.nextInt(live.size())),
-                SegmentState.values()[1 + random.nextInt(3)],
+                List.of(COPY_SEGMENT_FINISHED, DELETE_SEGMENT_STARTED, DELETE_SEGMENT_FINISHED)
+                        .get(random.nextInt(3)),
                 CustomMetadata.of(new byte[] {(byte) dice}),
                 1,
                 nowMs,

@@ -254,7 +254,7 @@ public abstract class ListingContract extends StoreContract {
         for (int limit = 1; limit <= partitions.size() + 1; limit++) {
             Collections.shuffle(partitions, random);
             assertThat(partitions(limit)).containsExactlyInAnyOrderElementsOf(listed(partitions));
-            assertScan(partitions, Prefetched.Scope.values()[limit % 3]);
+            assertScan(partitions, List.of(Prefetched.Scope.values()).get(limit % 3));
             partitions.forEach(each -> assertTotals(partitions, each, random));
         }
     }

@@ -74,8 +74,7 @@ public final class UntidyPartition {
         write(log.subList(LAST_COMMIT, log.size()), 1);
         write(
                 some(15, rows(row -> row.state().live())).stream()
-                        .map(row ->
-                                Segments.in(SegmentState.values()[row.state().ordinal() + 1], row))
+                        .map(row -> Segments.in(SegmentState.ofCode(row.state().code() + 1), row))
                         .toList(),
                 1);
         // A store may have to check each read against the last commit, so that one has segments from all over the log.
