@@ -9,7 +9,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * The calls about one topic, in a file to which the {@link RecordingManager} of every broker appends. Marker files beside
@@ -74,9 +73,15 @@ record CallLog(Path directory, String topic) {
         create(marker(kind, "hold"));
     }
 
-    void release(Call.Kind... kinds) {
-        Stream.of(kinds)
-                .flatMap(kind -> Stream.of(marker(kind, "refuse"), marker(kind, "hold")))
+    void release(Call.Kind kind) {
+        FileTrees.delete(marker(kind, "refuse"));
+        FileTrees.delete(marker(kind, "hold"));
+    }
+
+    static void releaseAll(Path directory) {
+        FileTrees.names(directory).stream()
+                .filter(name -> name.endsWith(".refuse") || name.endsWith(".hold"))
+                .map(directory::resolve)
                 .forEach(FileTrees::delete);
     }
 

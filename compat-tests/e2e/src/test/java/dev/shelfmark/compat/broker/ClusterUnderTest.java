@@ -4,6 +4,7 @@ import static dev.shelfmark.compat.versions.NotTested.prepare;
 import static dev.shelfmark.compat.versions.NotTested.prepared;
 
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
+import dev.shelfmark.compat.remote.StoragePoint;
 import dev.shelfmark.compat.versions.NotTested;
 import dev.shelfmark.compat.versions.TestKafka;
 import dev.shelfmark.store.admin.StoreAdministration;
@@ -18,6 +19,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import org.awaitility.core.ThrowingRunnable;
 import org.jspecify.annotations.Nullable;
@@ -113,14 +115,12 @@ final class ClusterUnderTest implements AutoCloseable {
 
     /** Returns the cluster after starting the brokers that an earlier test has stopped. */
     TestCluster withAllBrokers() {
-        for (Broker broker : cluster().brokers()) {
-            if (!broker.alive()) {
-                prepare("restart " + broker, () -> {
-                    broker.start();
-                    cluster().awaitUp(broker);
-                });
-            }
-        }
+        List<Broker> stopped =
+                cluster().brokers().stream().filter(broker -> !broker.alive()).toList();
+        prepare("restart a broker", () -> {
+            stopped.forEach(Broker::start);
+            stopped.forEach(cluster()::awaitUp);
+        });
         return cluster();
     }
 
@@ -169,8 +169,31 @@ final class ClusterUnderTest implements AutoCloseable {
         return CallLog.ofAllTopics(logs);
     }
 
-    boolean hasStarted() {
-        return cluster != null;
+    /**
+     * Ends all faults and deletes all topics. After a failure a broker may be stuck, which would hide the results of the
+     * other tests, so the next test then gets new processes.
+     */
+    void reset(boolean hasFailed) {
+        TestCluster started = cluster;
+        if (started == null) {
+            return;
+        }
+        CallLog.releaseAll(logs);
+        started.brokers().forEach(broker -> broker.storage().release(StoragePoint.BEFORE_DELETE));
+        List<Broker> running = started.brokers().stream().filter(Broker::alive).toList();
+        try {
+            if (!running.isEmpty()) {
+                prepare("delete its topics", () -> {
+                    Set<String> topics =
+                            Kafka.answer(started.admin().listTopics().names(), "listing the topics");
+                    Kafka.answer(started.admin().deleteTopics(topics).all(), "deleting " + topics);
+                });
+            }
+        } finally {
+            if (hasFailed && obstacle == null) {
+                running.forEach(Broker::kill);
+            }
+        }
     }
 
     /** Copies a node's log to where it outlasts the cluster. */

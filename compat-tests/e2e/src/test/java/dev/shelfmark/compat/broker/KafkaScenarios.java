@@ -5,7 +5,7 @@ import static dev.shelfmark.compat.versions.NotTested.prepare;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.catalogue.rules.MetadataEvent;
-import dev.shelfmark.compat.remote.StoragePoint;
+import dev.shelfmark.compat.versions.DoesNotApply;
 import dev.shelfmark.compat.versions.NotTested;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionKey;
@@ -14,11 +14,12 @@ import dev.shelfmark.store.SegmentState;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicIdPartition;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
@@ -33,6 +34,9 @@ abstract class KafkaScenarios {
     static final int RECORDS = 600;
 
     final ClusterUnderTest shared;
+
+    @RegisterExtension
+    final AfterEachCallback afterEach = this::cleanUp;
 
     KafkaScenarios(ClusterUnderTest shared) {
         this.shared = shared;
@@ -55,20 +59,11 @@ abstract class KafkaScenarios {
         }
     }
 
-    @AfterEach
-    final void leaveTheClusterEmpty() {
-        if (!shared.hasStarted()) {
-            return;
-        }
-        TestCluster cluster = shared.cluster();
-        cluster.brokers().forEach(broker -> broker.storage().release(StoragePoint.BEFORE_DELETE));
-        if (cluster.brokers().stream().anyMatch(Broker::alive)) {
-            prepare("delete its topics", () -> {
-                Set<String> topics = Kafka.answer(cluster.admin().listTopics().names(), "listing the topics");
-                topics.forEach(topic -> shared.calls(topic).release(Call.Kind.values()));
-                Kafka.answer(cluster.admin().deleteTopics(topics).all(), "deleting " + topics);
-            });
-        }
+    private void cleanUp(ExtensionContext scenario) {
+        boolean hasFailed = scenario.getExecutionException()
+                .filter(failure -> !(failure instanceof DoesNotApply))
+                .isPresent();
+        shared.reset(hasFailed);
     }
 
     final Broker broker(int id) {

@@ -1,6 +1,7 @@
 package dev.shelfmark.compat.versions;
 
 import java.util.Objects;
+import java.util.concurrent.TimeoutException;
 import org.junit.platform.engine.TestExecutionResult;
 
 /**
@@ -35,7 +36,11 @@ record Outcome(Verdict verdict, String reason) {
         if (result.getStatus() == TestExecutionResult.Status.SUCCESSFUL) {
             return HOLDS;
         }
-        Throwable cause = result.getThrowable().orElseThrow();
+        Throwable thrown = result.getThrowable().orElseThrow();
+        // When a test runs out of time, JUnit attaches what the interrupted step has thrown.
+        Throwable cause = thrown instanceof TimeoutException && thrown.getSuppressed().length > 0
+                ? thrown.getSuppressed()[0]
+                : thrown;
         if (cause instanceof DoesNotApply) {
             return new Outcome(Verdict.DOES_NOT_APPLY, describe(cause));
         }

@@ -19,10 +19,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -66,6 +68,7 @@ final class TestKafkaTest {
         "Samples.cannotPrepare Samples.fails, FAILS, false",
         "Samples.failsForOneArgument, FAILS, false",
         "Samples.passes Samples.cannotPrepare, NOT TESTED, false",
+        "Samples.hangsWhilePreparing, NOT TESTED, false",
         "Samples.passes Samples.isAborted, NOT TESTED, false",
         "Samples.passes Samples.isDisabled, NOT TESTED, false",
         "Samples.passes Samples.doesNotExist, NOT TESTED, false",
@@ -150,6 +153,12 @@ final class TestKafkaTest {
         @Test
         void cannotPrepare() {
             NotTested.prepare("start", this::fails);
+        }
+
+        @Test
+        @Timeout(1)
+        void hangsWhilePreparing() {
+            NotTested.prepare("start", new CountDownLatch(1)::await);
         }
 
         @Test
