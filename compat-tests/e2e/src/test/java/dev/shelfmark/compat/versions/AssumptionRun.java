@@ -41,6 +41,7 @@ final class AssumptionRun implements TestExecutionListener {
     private final PrintStream out;
     private final long begunNanos = System.nanoTime();
     private final Set<String> started = new HashSet<>();
+    private final Set<String> printedReasons = new HashSet<>();
     private final Map<String, Outcome> outcomes = new HashMap<>();
 
     /** @param logs the directory that gets a file for each test that does not pass */
@@ -163,7 +164,9 @@ final class AssumptionRun implements TestExecutionListener {
     private void explain(String test) {
         Outcome outcome = outcomes.getOrDefault(test, NEVER_RAN);
         if (outcome.verdict() != Verdict.HOLDS) {
-            out.printf(Locale.ROOT, "%18s%s (%s): %s%n", "", test, outcome.verdict().words, outcome.reason());
+            // If no broker starts, most tests have the same long reason.
+            String reason = printedReasons.add(outcome.reason()) ? outcome.reason() : "for the same reason as above";
+            out.printf(Locale.ROOT, "%18s%s (%s): %s%n", "", test, outcome.verdict().words, reason);
         }
         if (!outcome.verdict().passes()) {
             out.printf(Locale.ROOT, "%18slog: %s%n", "", logOf(Files.exists(logOf(test)) ? test : "tests"));
