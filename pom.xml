@@ -1164,8 +1164,13 @@
       </modules>
     </profile>
     <profile>
-      <!-- Mutation tests of the safety rules. A module takes part by naming its targetClasses and targetTests. -->
+      <!-- Mutation tests. A module takes part by naming its targetClasses and targetTests, and -Dmutations=NAME chooses one. -->
       <id>mutations</id>
+      <activation>
+        <property>
+          <name>mutations</name>
+        </property>
+      </activation>
       <properties>
         <!-- PIT runs the tests itself, and would not run at all with skipTests. -->
         <test>NoTest</test>
@@ -1179,7 +1184,7 @@
               <artifactId>pitest-maven</artifactId>
               <version>${pitest.version}</version>
               <configuration>
-                <excludedGroups>${tests.long}</excludedGroups>
+                <excludedGroups>${tests.excluded}</excludedGroups>
                 <outputFormats>HTML,CSV</outputFormats>
                 <parseSurefireConfig>false</parseSurefireConfig>
                 <jvmArgs>-Xmx1g,-XX:+UseSerialGC,-XX:TieredStopAtLevel=1</jvmArgs>

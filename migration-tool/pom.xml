@@ -102,4 +102,39 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- The comparison with Kafka's cache, and the rules that tell two clusters apart. -->
+      <id>mutations</id>
+      <activation>
+        <property>
+          <name>mutations</name>
+          <value>migration</value>
+        </property>
+      </activation>
+      <properties>
+        <targetClasses>*.PartitionComparison,*.ClusterIdentity</targetClasses>
+        <targetTests>*.ComparisonTest*,*.SingleChangeTest,*.GoldenTopicTest,*.ImportFoldingTest,*.ClusterIdentityTest,*.CopiedClusterTest*,*.SharedIdTest</targetTests>
+      </properties>
+      <dependencies>
+        <!-- PIT changes only the classes of direct dependencies. -->
+        <dependency>
+          <groupId>dev.shelfmark</groupId>
+          <artifactId>shelfmark-support</artifactId>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <configuration>
+              <crossModule>true</crossModule>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -78,6 +78,12 @@
     <profile>
       <!-- The plugin's rules, against its own unit tests and the simulation's scenarios together. -->
       <id>mutations</id>
+      <activation>
+        <property>
+          <name>mutations</name>
+          <value>plugin</value>
+        </property>
+      </activation>
       <properties>
         <targetClasses>*.plugin.failover.*,*.plugin.guard.*,*.plugin.broker.*</targetClasses>
         <targetTests>*.plugin.failover.*,*.plugin.guard.*,*.plugin.broker.*,*.ScenariosTest</targetTests>

@@ -75,4 +75,42 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <!-- The catalogue, against its own unit tests and the contracts in memory together. -->
+      <id>mutations</id>
+      <activation>
+        <property>
+          <name>mutations</name>
+          <value>catalogue</value>
+        </property>
+      </activation>
+      <properties>
+        <targetClasses>dev.shelfmark.catalogue.*,dev.shelfmark.config.*,dev.shelfmark.kafka.*,dev.shelfmark.store.memory.*</targetClasses>
+        <targetTests>dev.shelfmark.catalogue.*,dev.shelfmark.compat.memory.*</targetTests>
+      </properties>
+      <dependencies>
+        <!-- PIT changes only the classes of direct dependencies. -->
+        <dependency>
+          <groupId>dev.shelfmark</groupId>
+          <artifactId>shelfmark-catalogue</artifactId>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <configuration>
+              <crossModule>true</crossModule>
+              <!-- PIT could not tell which of several running tests has reached a line. -->
+              <argLine>-Djunit.jupiter.execution.parallel.enabled=false</argLine>
+              <additionalClasspathElements>${project.basedir}/../../api/catalogue/target/test-classes</additionalClasspathElements>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -100,6 +100,12 @@
     <profile>
       <!-- The rules of clean. -->
       <id>mutations</id>
+      <activation>
+        <property>
+          <name>mutations</name>
+          <value>clean</value>
+        </property>
+      </activation>
       <properties>
         <targetClasses>*.OrphanRules,*.Cleanup,*.ObjectDeleter</targetClasses>
         <targetTests>*.CleanCommandTest</targetTests>
