@@ -1,5 +1,9 @@
 package dev.shelfmark.tool.restore;
 
+import java.util.Random;
+import java.util.HashSet;
+import java.util.Comparator;
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.store.LeaderEpochs;
@@ -134,16 +138,18 @@ class PlannerTest {
     }
 
     private static Proposal propose(Planner planner, UUID topicId, long uploadedMs) {
-        var partition =
-                new ListedPartition(new PartitionKey("lost", topicId, 0), "orders", 2, 1, PartitionDeletion.NONE);
+        add(planner, new PartitionKey("lost", topicId, 0), uploadedMs);
+        return planner.plan("lost", TopicChoices.NONE, NOW);
+    }
+
+    private static void add(Planner planner, PartitionKey key, long uploadedMs) {
         planner.add(
-                partition,
+                new ListedPartition(key, "orders", 2, 1, PartitionDeletion.NONE),
                 tiered(
                         0,
                         segment(0, 99, Map.of(0, 0L)).toBuilder()
                                 .eventTimestampMs(uploadedMs)
                                 .build()));
-        return planner.plan("lost", TopicChoices.NONE, NOW);
     }
 
     @Test
@@ -218,6 +224,35 @@ class PlannerTest {
         assertThat(createdAgain.topics()).map(Plan.Topic::id).containsExactly(TextualId.of(other));
         assertThat(createdAgain.groups()).isEmpty();
         assertThat(leftOver.topics()).map(Plan.Topic::id).containsExactly(TextualId.of(ORDERS));
+    }
+
+    /** Only one partition of the newer topic has uploaded since the backup, and its highest one is far from the others. */
+    @Test
+    void thePlanIsTheSameInWhateverOrderThePartitionsAreListed() {
+        UUID newer = new UUID(2, 2);
+        Map<PartitionKey, Long> uploadedMs = Map.of(
+                new PartitionKey("lost", ORDERS, 0), BACKUP_MS + 1,
+                new PartitionKey("lost", newer, 0), BACKUP_MS - 1,
+                new PartitionKey("lost", newer, 1), BACKUP_MS + 2,
+                new PartitionKey("lost", newer, 6), BACKUP_MS - 2);
+        List<PartitionKey> keys = new ArrayList<>(uploadedMs.keySet());
+        keys.sort(Comparator.comparing(uploadedMs::get));
+        Set<List<Plan.Topic>> plans = new HashSet<>();
+
+        for (int seed = 0; seed < 20; seed++) {
+            Collections.shuffle(keys, new Random(seed));
+            Planner planner = planner(Map.of());
+            keys.forEach(key -> add(planner, key, uploadedMs.get(key)));
+            plans.add(planner.plan("lost", TopicChoices.NONE, NOW).plan().topics());
+        }
+
+        assertThat(plans).hasSize(1);
+        assertThat(plans.iterator().next()).singleElement().satisfies(topic -> {
+            assertThat(topic.id()).isEqualTo(TextualId.of(newer));
+            assertThat(topic.partitions())
+                    .map(partition -> partition.log().end())
+                    .containsExactly(100L, 100L, 0L, 0L, 0L, 0L, 100L);
+        });
     }
 
     @Test
