@@ -1,5 +1,6 @@
 package dev.shelfmark.catalogue;
 
+import java.util.concurrent.CompletableFuture;
 import static dev.shelfmark.catalogue.Segments.PARTITION;
 import static dev.shelfmark.catalogue.Segments.TOPIC;
 import static dev.shelfmark.catalogue.Segments.id;
@@ -88,6 +89,16 @@ class BatchedVersionCheckTest {
 
         assertThat(requestsOfListingAll()).containsExactly("versions of 5", "ChangedSince", "All");
         assertThat(list(PARTITIONS.get(3))).containsExactly(id(1), id(2));
+    }
+
+    @Test
+    void anotherThreadCanReloadAPartitionThatTheCheckHasFoundChanged() {
+        add(otherBroker, PARTITIONS.get(3), 2);
+        list(PARTITIONS.get(0));
+
+        assertThat(CompletableFuture.supplyAsync(() -> list(PARTITIONS.get(3)), task -> new Thread(task).start())
+                        .join())
+                .containsExactly(id(1), id(2));
     }
 
     @Test

@@ -526,6 +526,51 @@ class SegmentCatalogueTest {
         }
 
         @Test
+        void isNotServedFromTheCacheOnceAConflictHasRevealedAnotherWriter() {
+            list(broker);
+            write(otherBroker, add(3, 20, 29));
+            store.afterCommit = () -> store.down = true;
+            assertThatThrownBy(() -> writeOnce(finish(2))).isInstanceOf(StoreException.Unavailable.class);
+
+            assertUnanswered(broker);
+        }
+
+        @Test
+        void isServedFromTheCacheAfterACommitThatWasNeverSent() {
+            list(broker);
+            store.down = true;
+            assertThatThrownBy(() -> writeOnce(finish(2))).isInstanceOf(StoreException.Unavailable.class);
+
+            assertThat(lookup(broker, 0, 5)).contains(id(1));
+        }
+
+        private void writeOnce(MetadataEvent event) {
+            broker.writer().write(PARTITION, TOPIC, List.of(event), Deadline.in(Duration.ZERO));
+        }
+
+        @Test
+        void isNotServedFromTheCacheOnceAReadHasFoundItDamaged() {
+            SegmentCatalogue strict = strict();
+            write(otherBroker, finish(2));
+            store.lost = Set.of(id(1));
+            assertThatThrownBy(() -> list(strict)).isInstanceOf(StoreException.Corrupt.class);
+            store.down = true;
+
+            assertUnanswered(strict);
+        }
+
+        @Test
+        void isNotServedFromTheCacheOnceAWriteHasFoundItDamaged() {
+            list(broker);
+            store.beforeRead = () -> {
+                throw new StoreException.Corrupt("a row is unreadable", null);
+            };
+            assertThatThrownBy(() -> write(broker, finish(1))).isInstanceOf(StoreException.Corrupt.class);
+
+            assertThatThrownBy(() -> list(broker)).isInstanceOf(StoreException.Corrupt.class);
+        }
+
+        @Test
         void isNotServedFromTheCacheAfterACommitThrowsAnError() {
             list(broker);
             store.afterCommit = () -> {
@@ -725,6 +770,14 @@ class SegmentCatalogueTest {
                     .isInstanceOf(StoreException.Corrupt.class);
             assertThat(requestsDuring(() -> assertThat(lookup(broker, 0, 30)).isEmpty()))
                     .containsExactly("Holding");
+        }
+
+        @Test
+        void findsASegmentInTheFullLoadThatTheFirstReadHasMissed() {
+            write(otherBroker, add(1, 0, 9), finish(1));
+            store.beforeRead = () -> store.lost = store.asked.contains("All") ? Set.of() : Set.of(id(1));
+
+            assertThat(lookup(broker, 0, 5)).contains(id(1));
         }
 
         @Test
@@ -1091,6 +1144,15 @@ class SegmentCatalogueTest {
             assertThat(seen).isEqualTo(300);
             assertThat(small.cachedSegments()).isLessThanOrEqualTo(1_000);
         }
+    }
+
+    @Test
+    void theCacheStaysWithinItsLimitWhileAPartitionGrows() {
+        SegmentCatalogue small = strict();
+
+        write(small, IntStream.range(0, 2_000).mapToObj(i -> add(i, i, i)).toArray(MetadataEvent[]::new));
+
+        assertThat(small.cachedSegments()).isLessThanOrEqualTo(STRICT.maxCachedSegments());
     }
 
     private static void await(CountDownLatch latch) {

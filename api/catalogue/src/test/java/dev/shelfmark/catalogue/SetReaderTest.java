@@ -1,5 +1,6 @@
 package dev.shelfmark.catalogue;
 
+import java.util.concurrent.CompletableFuture;
 import static dev.shelfmark.catalogue.Segments.PARTITION;
 import static dev.shelfmark.catalogue.Segments.TOPIC;
 import static dev.shelfmark.catalogue.Segments.id;
@@ -261,6 +262,29 @@ class SetReaderTest {
         list(key(0));
 
         assertThat(list(key(1))).hasSize(2);
+    }
+
+    /** The set is read between the write's own read and its commit, so only the commit can tell that the set is outdated. */
+    @Test
+    void aCommitThatWasPreparedBeforeTheLoadShows() {
+        broker.onBecomeLeader(fill(3, 1));
+        CompletableFuture<Boolean> prepared = new CompletableFuture<>();
+        CompletableFuture<Boolean> read = new CompletableFuture<>();
+        store.beforeCommit = () -> {
+            prepared.complete(true);
+            read.orTimeout(10, TimeUnit.SECONDS).join();
+        };
+        CompletableFuture<Void> upload =
+                CompletableFuture.runAsync(() -> upload(broker, key(1), 1, 1), task -> new Thread(task).start());
+        prepared.orTimeout(10, TimeUnit.SECONDS).join();
+        duringTheLoad(() -> {
+            read.complete(true);
+            upload.orTimeout(10, TimeUnit.SECONDS).join();
+        });
+
+        list(key(0));
+
+        assertThat(list(key(1))).containsExactly(id(0), id(1));
     }
 
     @Test

@@ -61,7 +61,7 @@ class PartitionIndexTest {
         }
 
         assertThat(editor.index(PartitionSummary.NEW).size()).isZero();
-        assertThat(editor.scannedChunks() - before).isLessThan(3L * segments);
+        assertThat(editor.scannedChunks() - before).isBetween(2L * segments, 3L * segments);
     }
 
     @ParameterizedTest
@@ -85,6 +85,10 @@ class PartitionIndexTest {
                     plain.put(next.segmentId(), next);
                 } else {
                     plain.remove(next.segmentId());
+                }
+                if (changes < 4) {
+                    assertThat(editor.find(next.segmentId()))
+                            .isEqualTo(Optional.ofNullable(plain.get(next.segmentId())));
                 }
             }
             PartitionSummary summary =
@@ -176,8 +180,10 @@ class PartitionIndexTest {
         long end = start + random.nextInt(random.nextInt(20) == 0 ? (int) (offsets / 4) + 1 : 12);
         TreeMap<Integer, Long> epochs = new TreeMap<>();
         int epoch = random.nextInt(oneIn) == 0 ? random.nextInt(4) : (int) ((start - FIRST_OFFSET) * 4 / offsets);
-        epochs.put(epoch, start);
-        for (long at = start; random.nextInt(oneIn) == 0 && at <= end; ) {
+        // The first epoch begins later if the log start offset lay within the segment when it was uploaded.
+        long first = random.nextInt(oneIn) == 0 ? random.nextLong(start, end + 1) : start;
+        epochs.put(epoch, first);
+        for (long at = first; random.nextInt(oneIn) == 0 && at <= end; ) {
             at += random.nextInt(4);
             epochs.put(++epoch, Math.min(at, end));
         }

@@ -25,7 +25,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** The state changes that a commit carries for the history. */
+/** The state changes that a commit carries for the history, and what a replay or an import does beside applying events. */
 final class PartitionUpdateTest {
 
     private final Map<UUID, SegmentRecord> stored = new HashMap<>();
@@ -80,5 +80,30 @@ final class PartitionUpdateTest {
                 new MetadataEvent.DeletePartition(DELETE_PARTITION_MARKED, 8, 124));
         assertThat(commit.changes())
                 .containsExactly(new StateChange.OfPartition(41, NONE, DELETE_PARTITION_MARKED, 7, 123));
+    }
+
+    @Test
+    void aReplayRaisesOnlyTheOffsetsThatAreTooLow() {
+        long high = 1L << 40;
+        PartitionUpdate replay = new PartitionUpdate(
+                new PartitionSummary(40, "", 0, 0, NONE, new TreeMap<>(Map.of(0, high, 1, high, 2, high))),
+                stored::get);
+
+        replay.raiseHighestOffsets(TOPIC, Map.of(0, high - 1, 1, high));
+        assertThat(replay.commit()).isEmpty();
+
+        replay.raiseHighestOffsets(TOPIC, Map.of(0, high - 1, 2, high + 1, 3, 0L));
+        assertThat(replay.commit().orElseThrow().summary())
+                .isEqualTo(new PartitionSummary(42, TOPIC, 0, 0, NONE, new TreeMap<>(Map.of(2, high + 1, 3, 0L))));
+    }
+
+    @Test
+    void anImportTakesOverARecordWhichTheSummaryStillCounts() {
+        PartitionCommit commit = commitOf(add(1, 0, 9), finish(1));
+
+        assertThat(commit.segments()).containsExactly(update.forget(id(1)));
+
+        assertThat(update.segments()).isEmpty();
+        assertThat(update.summary()).isEqualTo(commit.summary());
     }
 }
