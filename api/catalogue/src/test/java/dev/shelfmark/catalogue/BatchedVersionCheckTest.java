@@ -1,6 +1,5 @@
 package dev.shelfmark.catalogue;
 
-import java.util.concurrent.CompletableFuture;
 import static dev.shelfmark.catalogue.Segments.PARTITION;
 import static dev.shelfmark.catalogue.Segments.TOPIC;
 import static dev.shelfmark.catalogue.Segments.id;
@@ -18,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;

@@ -28,6 +28,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every call ends in bounded time, although the store hangs until the test ends. */
 @Timeout(30)
@@ -169,13 +171,26 @@ class BoundedWaitTest {
         assertThat(broker.highestOffset(PARTITION, 0)).contains(9L);
     }
 
-    @Test
-    void oneCallerRetriesTheStoreAfterTheBackoff() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void oneCallerRetriesTheStoreAfterTheBackoff(boolean loadsThePartition) {
         store.down = true;
-        assertThatThrownBy(() -> broker.highestOffset(PARTITION, 0)).isInstanceOf(StoreException.Unavailable.class);
+        assertThatThrownBy(() -> read(loadsThePartition)).isInstanceOf(StoreException.Unavailable.class);
         store.down = false;
+        assertThatThrownBy(() -> read(loadsThePartition)).isInstanceOf(StoreException.Unavailable.class);
         retryAfter = Duration.ZERO;
 
-        assertThat(broker.highestOffset(PARTITION, 0)).contains(9L);
+        assertThat(read(loadsThePartition)).isPositive();
+
+        retryAfter = HOUR;
+        assertThat(read(loadsThePartition))
+                .as("the success has ended the backoff")
+                .isPositive();
+    }
+
+    private long read(boolean loadsThePartition) {
+        return loadsThePartition
+                ? broker.sizeInBytes(PARTITION, 0)
+                : broker.highestOffset(PARTITION, 0).orElseThrow();
     }
 }

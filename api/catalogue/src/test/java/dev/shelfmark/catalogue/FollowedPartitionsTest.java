@@ -11,6 +11,7 @@ import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -122,5 +123,18 @@ class FollowedPartitionsTest {
                 .write(PARTITION, TOPIC, List.of(Segments.add(3, 3, 3), Segments.finish(3)), Deadline.in(LONG));
 
         assertThat(follower.pollHighestOffsets(PARTITION)).isEqualTo(Map.of(0, 3L));
+    }
+
+    @Test
+    void whatWasPrefetchedForAFirstPollExpiresAfterAMinute() {
+        List<PartitionKey> followed = partitions(2);
+        SegmentCatalogue follower = catalogue(single);
+        follower.onBecomeFollower(Set.copyOf(followed));
+        follower.pollHighestOffsets(followed.get(0));
+        upload(followed.get(1), 7);
+
+        clock.addAndGet(Duration.ofMinutes(1).toNanos());
+
+        assertThat(follower.pollHighestOffsets(followed.get(1))).containsEntry(0, 7L);
     }
 }

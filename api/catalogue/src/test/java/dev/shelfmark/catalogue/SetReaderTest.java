@@ -1,6 +1,5 @@
 package dev.shelfmark.catalogue;
 
-import java.util.concurrent.CompletableFuture;
 import static dev.shelfmark.catalogue.Segments.PARTITION;
 import static dev.shelfmark.catalogue.Segments.TOPIC;
 import static dev.shelfmark.catalogue.Segments.id;
@@ -14,6 +13,7 @@ import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import java.time.Duration;
@@ -21,9 +21,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -335,5 +337,45 @@ class SetReaderTest {
         store.down = false;
 
         assertThat(list(key(1))).hasSize(1);
+    }
+
+    /** The guard writes these segments to the journal, which could not replay one that was left out. */
+    @Test
+    void theSegmentsThatAFirstPollHasPrefetchedAreKnownOnlyFromTheOffsetThatTheGuardAskedFor() {
+        broker = catalogue(1_000, new PartitionGuard() {
+            @Override
+            public Optional<Long> firstOffsetNeededAfterPoll(PartitionKey key, PartitionSummary summary) {
+                return Optional.of(5L);
+            }
+        });
+        broker.onBecomeFollower(fill(3, 10));
+        broker.pollHighestOffsets(key(1));
+
+        KnownSegments known = broker.knownSegments(key(1)).orElseThrow();
+
+        assertThat(known.covers(new Selection.Overlapping(4, 9))).isFalse();
+        assertThat(known.covers(new Selection.Overlapping(5, 9))).isTrue();
+        assertThat(idsIn(known, 5, 7)).containsExactly(id(5), id(6), id(7));
+        assertThat(broker.knownSegments(key(1))).isEmpty();
+    }
+
+    @Test
+    void theSegmentsOfALedPartitionAreKnownOnlyWhileTheCacheIsCurrent() {
+        Set<PartitionKey> led = fill(3, 10);
+        broker.onBecomeLeader(led);
+        list(key(1));
+
+        assertThat(idsIn(broker.knownSegments(key(1)).orElseThrow(), 0, 1)).containsExactly(id(0), id(1));
+
+        broker.onBecomeLeader(led);
+        assertThat(broker.knownSegments(key(1))).isEmpty();
+    }
+
+    private static List<UUID> idsIn(KnownSegments known, long firstOffset, long lastOffset) {
+        List<UUID> ids = new ArrayList<>();
+        PartitionSummary summary =
+                known.read(new Selection.Overlapping(firstOffset, lastOffset), row -> ids.add(row.segmentId()));
+        assertThat(summary.liveSegments()).isEqualTo(10);
+        return ids;
     }
 }

@@ -159,7 +159,10 @@ class SegmentLifecycleTest {
             if (later != SegmentState.COPY_SEGMENT_STARTED) {
                 Decision decision = SegmentLifecycle.decide(in(later), again, 7);
                 assertThat(decision.next()).isEmpty();
-                assertThat(decision.outcome()).isInstanceOf(WriteOutcome.Refused.class);
+                assertThat(decision.outcome())
+                        .isInstanceOfSatisfying(
+                                WriteOutcome.Refused.class,
+                                refused -> assertThat(refused.missing()).isFalse());
             }
         }
     }

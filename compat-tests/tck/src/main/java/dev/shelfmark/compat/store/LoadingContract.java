@@ -6,6 +6,7 @@ import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.ImportPosition;
@@ -25,7 +26,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** The progress that a {@link BulkLoader} stores for the next run of an import. */
+/** What a {@link BulkLoader} writes and when, and the progress that it stores for the next run of an import. */
 @DisplayName("Loading: a killed import resumes each partition where it stopped")
 public abstract class LoadingContract extends StoreContract {
 
@@ -82,6 +83,67 @@ public abstract class LoadingContract extends StoreContract {
                 .isEqualTo(loads.stream()
                         .skip(2)
                         .collect(Collectors.toMap(PartitionLoad::key, PartitionLoad::nextOffset)));
+    }
+
+    @Test
+    @DisplayName("A later load replaces and removes segments, and leaves the others alone")
+    void laterLoad() {
+        String clusterId = newClusterId();
+        setState(harness(), clusterId, ClusterState.IMPORTING, 1);
+        TestPartition partition = TestPartition.of(store(), clusterId);
+        BulkLoader loader = claim(clusterId);
+        SegmentRecord removed = at(1, Segments.started(0, 9));
+        SegmentRecord kept = at(2, Segments.started(10, 19));
+        SegmentRecord replaced = at(3, Segments.started(20, 29));
+        SegmentRecord replacement = at(4, Segments.in(SegmentState.DELETE_SEGMENT_STARTED, replaced));
+        PartitionLoad first = new PartitionLoad(
+                partition.key(), 0, summary(3, 3), List.of(removed, kept, replaced), List.of(), Set.of(), SOURCE, 3);
+        PartitionLoad second = new PartitionLoad(
+                partition.key(),
+                3,
+                summary(5, 2),
+                List.of(),
+                List.of(replacement),
+                Set.of(removed.segmentId()),
+                SOURCE,
+                5);
+        assertThat(loader.empty()).isTrue();
+
+        assertThat(loader.load(List.of(first))).isEqualTo(LoadResult.LOADED);
+        assertThat(loader.load(List.of(second))).isEqualTo(LoadResult.LOADED);
+
+        assertThat(loader.empty()).isFalse();
+        assertThat(partition.all()).containsExactlyInAnyOrder(kept, replacement);
+        assertThat(partition.select(new Selection.ById(Set.of(removed.segmentId()))))
+                .isEmpty();
+    }
+
+    private static SegmentRecord at(long version, SegmentRecord segment) {
+        return segment.toBuilder().version(version).build();
+    }
+
+    private static PartitionSummary summary(long version, long liveSegments) {
+        return new PartitionSummary(
+                version, TestPartition.TOPIC, liveSegments, 9, PartitionDeletion.NONE, new TreeMap<>());
+    }
+
+    @Test
+    @DisplayName("One loader at a time may write, and only until the cluster's state changes")
+    void claimAndState() {
+        String clusterId = newClusterId();
+        setState(harness(), clusterId, ClusterState.IMPORTING, 1);
+        TestPartition partition = TestPartition.of(store(), clusterId);
+        BulkLoader loader = claim(clusterId);
+        assertThat(administration().claimLoad(clusterId, ClusterState.IMPORTING, "rival", Duration.ofMinutes(5)))
+                .isInstanceOf(LoadClaim.Held.class);
+        load(loader, SOURCE, partition.key(), 1, 10);
+
+        setState(harness(), clusterId, ClusterState.READY, 2);
+
+        assertThat(loader.load(List.of(next(SOURCE, partition.key(), 2, 20)))).isEqualTo(LoadResult.NOT_IMPORTING);
+        assertThat(loader.setPosition(SOURCE, new ImportPosition("topic", 20))).isEqualTo(LoadResult.NOT_IMPORTING);
+        assertThat(partition.summary().version()).isEqualTo(1);
+        assertThat(loader.positions()).isEmpty();
     }
 
     @Test
@@ -155,6 +217,7 @@ public abstract class LoadingContract extends StoreContract {
 
         BulkLoader next = claim(clusterId);
         assertThat(next.positions()).isEqualTo(Map.of(SOURCE, new ImportPosition("topic", 10)));
+        assertThat(administration().importPositions(clusterId)).isEqualTo(next.positions());
         assertThat(next.progress(SOURCE)).isEqualTo(Map.of(far, 100L));
         load(next, SOURCE, near, 2, 20);
         setPosition(next, SOURCE, 20);

@@ -1,9 +1,5 @@
 package dev.shelfmark.tool.restore;
 
-import java.util.Random;
-import java.util.HashSet;
-import java.util.Comparator;
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.store.LeaderEpochs;
@@ -16,9 +12,13 @@ import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.storage.reader.Lineage;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -231,10 +231,14 @@ class PlannerTest {
     void thePlanIsTheSameInWhateverOrderThePartitionsAreListed() {
         UUID newer = new UUID(2, 2);
         Map<PartitionKey, Long> uploadedMs = Map.of(
-                new PartitionKey("lost", ORDERS, 0), BACKUP_MS + 1,
-                new PartitionKey("lost", newer, 0), BACKUP_MS - 1,
-                new PartitionKey("lost", newer, 1), BACKUP_MS + 2,
-                new PartitionKey("lost", newer, 6), BACKUP_MS - 2);
+                new PartitionKey("lost", ORDERS, 0),
+                BACKUP_MS + 1,
+                new PartitionKey("lost", newer, 0),
+                BACKUP_MS - 1,
+                new PartitionKey("lost", newer, 1),
+                BACKUP_MS + 2,
+                new PartitionKey("lost", newer, 6),
+                BACKUP_MS - 2);
         List<PartitionKey> keys = new ArrayList<>(uploadedMs.keySet());
         keys.sort(Comparator.comparing(uploadedMs::get));
         Set<List<Plan.Topic>> plans = new HashSet<>();
