@@ -88,7 +88,7 @@
       </activation>
       <properties>
         <targetClasses>dev.shelfmark.catalogue.*,dev.shelfmark.config.*,dev.shelfmark.kafka.*,dev.shelfmark.store.memory.*</targetClasses>
-        <targetTests>dev.shelfmark.catalogue.*,dev.shelfmark.compat.memory.*</targetTests>
+        <targetTests>dev.shelfmark.catalogue.*,dev.shelfmark.kafka.*,dev.shelfmark.compat.memory.*</targetTests>
       </properties>
       <dependencies>
         <!-- PIT changes only the classes of direct dependencies. -->

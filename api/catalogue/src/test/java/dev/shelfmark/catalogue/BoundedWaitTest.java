@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.catalogue.ReadCircuitBreaker.ReadPolicy;
+import dev.shelfmark.catalogue.rules.MetadataEvent;
+import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.SegmentRecord;
@@ -24,6 +26,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,6 +43,7 @@ class BoundedWaitTest {
     private final WatchedStore store = new WatchedStore(WatchedStore.database(), HOUR);
     private final ExecutorService readers = Executors.newCachedThreadPool();
     private final CountDownLatch hang = new CountDownLatch(1);
+    private volatile Duration idleTimeout = Duration.ofMillis(100);
     private volatile Duration retryAfter = HOUR;
     private final SegmentCatalogue broker = broker(readers, Ticker.SYSTEM);
 
@@ -49,7 +53,7 @@ class BoundedWaitTest {
                         store,
                         CheckedServer.unconditional(),
                         threads,
-                        () -> new ReadPolicy(Duration.ofMillis(100), retryAfter, true),
+                        () -> new ReadPolicy(idleTimeout, retryAfter, true),
                         ticker),
                 new CatalogueSettings(1_000_000, Duration.ZERO, Duration.ZERO, HOUR, HOUR),
                 CatalogueListener.NONE,
@@ -86,6 +90,20 @@ class BoundedWaitTest {
         hang();
 
         assertThat(broker.lookup(PARTITION, 0, 5, SegmentRecord::segmentId)).contains(id(1));
+    }
+
+    /** Otherwise a large partition could never be loaded. */
+    @Test
+    void aReadMayOutlastTheTimeoutAsLongAsRowsArrive() {
+        idleTimeout = Duration.ofSeconds(1);
+        List<MetadataEvent> uploads =
+                IntStream.rangeClosed(2, 30).mapToObj(i -> add(i, i, i)).toList();
+        broker.writer().write(PARTITION, TOPIC, uploads, Deadline.in(HOUR));
+        store.beforeNextSegment = () -> Backoff.sleep(idleTimeout.dividedBy(25));
+
+        assertThat(broker.list(PARTITION, SegmentRecord::segmentId))
+                .toIterable()
+                .hasSize(30);
     }
 
     @Test
