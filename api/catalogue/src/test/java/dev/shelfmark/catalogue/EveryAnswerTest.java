@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.catalogue.ReadCircuitBreaker.ReadPolicy;
+import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.StoreException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -65,6 +67,7 @@ final class EveryAnswerTest {
     private final WatchedStore store = new WatchedStore.OfSets(WatchedStore.database(), LONG);
     private final CheckedServer server = CheckedServer.unconditional();
     private final SegmentCatalogue broker;
+    private final Set<PartitionKey> marked = new HashSet<>();
     private boolean isLocked;
     private boolean lacksCommits;
 
@@ -99,6 +102,11 @@ final class EveryAnswerTest {
         @Override
         public Check beforeRead(PartitionKey key) {
             return this;
+        }
+
+        @Override
+        public void onDeletionMark(PartitionKey key) {
+            marked.add(key);
         }
 
         @Override
@@ -172,6 +180,28 @@ final class EveryAnswerTest {
         } else {
             assertThatThrownBy(() -> ask(broker)).hasMessage("lacks commits");
         }
+    }
+
+    @Test
+    void aPartitionThatHasLostItsSummaryAndItsRowsIsNotTakenForAnEmptyOne() {
+        store.hasLostSummaries = true;
+        store.lost = Set.of(Segments.id(1));
+
+        broker.invalidateCache();
+
+        assertThatThrownBy(() -> ask(broker)).isInstanceOf(StoreException.Corrupt.class);
+    }
+
+    /** The guard lifts the mark, so without its knowledge the refusal would never end. */
+    @Test
+    void aPartitionWithTheDeletionMarkGetsNoAnswerAndIsReportedToTheGuard() {
+        MetadataEvent mark = new MetadataEvent.MarkSegments(List.of(Segments.id(1)), 7_000);
+        newCatalogue().writer().write(PARTITION, TOPIC, List.of(mark), Deadline.in(LONG));
+        broker.invalidateCache();
+
+        assertThatThrownBy(() -> ask(broker)).isInstanceOf(StoreException.Unavailable.class);
+
+        assertThat(marked).containsExactly(PARTITION);
     }
 
     @Test

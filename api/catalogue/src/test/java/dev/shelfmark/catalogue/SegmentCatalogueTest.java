@@ -22,6 +22,7 @@ import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
+import dev.shelfmark.store.StateChangeReason;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import java.lang.reflect.Field;
@@ -239,6 +240,17 @@ class SegmentCatalogueTest {
                         assertThat(broker.highestOffset(PARTITION, 0)).contains(19L);
                     }))
                     .isEmpty();
+        }
+
+        @Test
+        void showsItsOwnWritesToOtherThreads() {
+            SegmentCatalogue strict = strict();
+
+            write(strict, finish(2));
+
+            assertThat(CompletableFuture.supplyAsync(() -> lookup(strict, 0, 15), OWN_THREAD)
+                            .join())
+                    .contains(id(2));
         }
 
         @Test
@@ -1027,6 +1039,24 @@ class SegmentCatalogueTest {
             assertThat(broker.highestOffset(PARTITION, 1)).contains(79L);
             assertThat(broker.highestOffset(PARTITION, 2)).contains(100L);
             assertThat(broker.highestOffset(PARTITION, 3)).isEmpty();
+        }
+
+        /** Otherwise a leader would never upload these offsets again after tiering has been turned back on. */
+        @Test
+        void areWithdrawnWithTheLastSegmentOfATopicWhoseTieringEnds() {
+            write(broker, add(1, 0, 9), finish(1), to(1, SegmentState.DELETE_SEGMENT_STARTED));
+
+            write(
+                    broker,
+                    new MetadataEvent.UpdateSegment(
+                            id(1),
+                            SegmentState.DELETE_SEGMENT_FINISHED,
+                            null,
+                            1,
+                            7_000,
+                            StateChangeReason.TOPIC_DELETION));
+
+            assertThat(broker.highestOffsets(PARTITION)).isEmpty();
         }
 
         @Test

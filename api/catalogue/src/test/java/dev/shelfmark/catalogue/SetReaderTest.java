@@ -318,6 +318,19 @@ class SetReaderTest {
     }
 
     @Test
+    void aFirstPollUsesNothingFromBeforeAFailoverEvenIfTheNextSetFails() {
+        broker.onBecomeFollower(fill(2, 1));
+        broker.pollHighestOffsets(key(0));
+        store.reference = new WatchedStore(WatchedStore.database(), LONG).reference;
+        broker.invalidateCache();
+        store.down = true;
+        assertThatThrownBy(() -> broker.pollHighestOffsets(key(0))).isInstanceOf(StoreException.Unavailable.class);
+        store.down = false;
+
+        assertThat(broker.pollHighestOffsets(key(1))).isEmpty();
+    }
+
+    @Test
     void afterAFailedSetPartitionsAreLoadedAlone() {
         broker.onBecomeLeader(fill(3, 1));
         store.down = true;

@@ -5,6 +5,7 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitId;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionCommit;
+import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.Retention;
@@ -56,6 +57,9 @@ class WatchedStore implements CatalogueStore {
     /** Segments whose records are gone although the summary counts them. */
     volatile Set<UUID> lost = Set.of();
 
+    /** Whether the summaries' own rows are gone, while their highest offsets remain. */
+    volatile boolean hasLostSummaries;
+
     volatile Runnable beforeCommit = () -> {};
 
     /** Runs when a commit was applied or is in conflict, and its answer is not lost. */
@@ -91,7 +95,9 @@ class WatchedStore implements CatalogueStore {
                 }
             });
             afterSet.run();
-            return summaries;
+            Map<PartitionKey, PartitionSummary> remains = new HashMap<>(summaries);
+            remains.replaceAll((key, summary) -> remainsOf(summary));
+            return remains;
         }
     }
 
@@ -117,6 +123,12 @@ class WatchedStore implements CatalogueStore {
             }
             return versions;
         }
+    }
+
+    PartitionSummary remainsOf(PartitionSummary summary) {
+        return hasLostSummaries
+                ? new PartitionSummary(0, "", 0, 0, PartitionDeletion.NONE, summary.storedOffsets())
+                : summary;
     }
 
     void ensureUp() {
@@ -145,7 +157,7 @@ class WatchedStore implements CatalogueStore {
         beforeRead.run();
         ensureUp();
         boolean[] begun = new boolean[1];
-        return reference.read(key, selection, segment -> {
+        PartitionSummary summary = reference.read(key, selection, segment -> {
             if (lost.contains(segment.segmentId())) {
                 return;
             }
@@ -155,6 +167,7 @@ class WatchedStore implements CatalogueStore {
             begun[0] = true;
             segments.accept(segment);
         });
+        return remainsOf(summary);
     }
 
     @Override
