@@ -115,7 +115,7 @@
       </activation>
       <properties>
         <targetClasses>*.PartitionComparison,*.ClusterIdentity</targetClasses>
-        <targetTests>*.ComparisonTest*,*.SingleChangeTest,*.GoldenTopicTest,*.ImportFoldingTest,*.ClusterIdentityTest,*.CopiedClusterTest*,*.SharedIdTest</targetTests>
+        <targetTests>*ComparisonTest*,*.SingleChangeTest,*.GoldenTopicTest,*.ImportFoldingTest,*.ClusterIdentityTest,*.CopiedClusterTest*,*.SharedIdTest</targetTests>
       </properties>
       <dependencies>
         <!-- PIT changes only the classes of direct dependencies. -->

@@ -243,14 +243,15 @@ class SegmentCatalogueTest {
         }
 
         @Test
-        void showsItsOwnWritesToOtherThreads() {
+        void canBeReloadedByAnotherThreadAfterAWrite() {
             SegmentCatalogue strict = strict();
-
             write(strict, finish(2));
 
-            assertThat(CompletableFuture.supplyAsync(() -> lookup(strict, 0, 15), OWN_THREAD)
+            write(otherBroker, add(3, 20, 29), finish(3));
+
+            assertThat(CompletableFuture.supplyAsync(() -> lookup(strict, 0, 25), OWN_THREAD)
                             .join())
-                    .contains(id(2));
+                    .contains(id(3));
         }
 
         @Test

@@ -9,6 +9,8 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StoreListener;
+import dev.shelfmark.store.admin.BulkLoader;
+import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.ClusterRecord;
@@ -32,10 +34,12 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.server.log.remote.storage.RemoteLogManagerConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three brokers work with a catalogue of three partitions. Whichever of them gives a second cluster away, it is noticed. */
@@ -210,6 +214,51 @@ final class ClusterIdentityTest {
     void aCatalogueWhoseSegmentsAreAllDeletedMayBelongToAClusterWithNewTopics() {
         fillCatalogue(0);
         tierInKafka(Uuid.randomUuid());
+
+        assertThat(identity.whyOtherCluster(Shell.NOW)).isEmpty();
+    }
+
+    @Test
+    void aBrokerThatHasNeverFollowedTheCatalogueDoesNotMakeThisAnotherCluster() {
+        store.heartbeat(new BrokerHeartbeat(
+                Shell.CLUSTER,
+                9,
+                "stray",
+                1,
+                BrokerHeartbeat.Mode.CATALOGUE,
+                "1.0",
+                null,
+                0,
+                Duration.ofMinutes(1),
+                Shell.NOW,
+                ""));
+        assertThat(identity.whyOtherCluster(Shell.NOW)).isEmpty();
+
+        beat(9, "stray", Shell.NOW);
+        assertThat(identity.whyOtherCluster(Shell.NOW).orElseThrow()).contains("broker 9");
+    }
+
+    @Test
+    void aMetadataTopicWithoutALeaderProvesNothingIfNoTopicWasImported() {
+        kafka.write(0, new byte[1]);
+        kafka.metadataLeader = null;
+
+        assertThat(identity.whyOtherCluster(Shell.NOW)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"READ", "DESCRIBE_CONFIGS"})
+    void aMetadataTopicThatTheLoginMayNotExamineProvesNothing(AclOperation denied) {
+        try (BulkLoader loader = ((LoadClaim.Granted) store.administration()
+                        .claimLoad(Shell.CLUSTER, ClusterState.READY, "ada", Duration.ofMinutes(1)))
+                .loader()) {
+            loader.setPosition(
+                    0, new BulkLoader.ImportPosition(Uuid.randomUuid().toString(), 1));
+        }
+        kafka.write(0, new byte[1]);
+        assertThat(identity.whyOtherCluster(Shell.NOW).orElseThrow()).contains("imported from a topic with another id");
+
+        kafka.denied.add(denied);
 
         assertThat(identity.whyOtherCluster(Shell.NOW)).isEmpty();
     }
