@@ -44,7 +44,7 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
  * Reads of a partly visible commit, as DynamoDB shows it during a transaction. Emulators apply transactions in one
  * step, so the tests revert single items.
  */
-@Tag("long-plugin")
+@Tag("dynamodb")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(240)
 final class DynamoDbWholeVersionsTest {
