@@ -14,7 +14,6 @@ import dev.shelfmark.tool.storage.reader.Lineage;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -239,14 +238,14 @@ class PlannerTest {
                 BACKUP_MS + 2,
                 new PartitionKey("lost", newer, 6),
                 BACKUP_MS - 2);
-        List<PartitionKey> keys = new ArrayList<>(uploadedMs.keySet());
-        keys.sort(Comparator.comparing(uploadedMs::get));
+        List<Map.Entry<PartitionKey, Long>> listed = new ArrayList<>(uploadedMs.entrySet());
+        listed.sort(Map.Entry.comparingByValue());
         Set<List<Plan.Topic>> plans = new HashSet<>();
 
         for (int seed = 0; seed < 20; seed++) {
-            Collections.shuffle(keys, new Random(seed));
+            Collections.shuffle(listed, new Random(seed));
             Planner planner = planner(Map.of());
-            keys.forEach(key -> add(planner, key, uploadedMs.get(key)));
+            listed.forEach(partition -> add(planner, partition.getKey(), partition.getValue()));
             plans.add(planner.plan("lost", TopicChoices.NONE, NOW).plan().topics());
         }
 
