@@ -262,4 +262,23 @@ final class ClusterIdentityTest {
 
         assertThat(identity.whyOtherCluster(Shell.NOW)).isEmpty();
     }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void oneBrokerThatDoesNotShowItsSettingsDoesNotHideACopyWithoutThePlugin(int silent) {
+        THREE.forEach(id -> kafka.settings.put(
+                id, Map.of(MANAGER, RemoteLogManagerConfig.DEFAULT_REMOTE_LOG_METADATA_MANAGER_CLASS_NAME)));
+        kafka.settings.remove(silent);
+
+        assertThat(identity.signThatOnlyOthersUseTheCatalogue(Shell.NOW)).isPresent();
+    }
+
+    @Test
+    void aForgottenCopyDoesNotLookLikeTheOnlyUserToALoginThatSeesNoSettings() {
+        beat(9, "copy", Shell.NOW);
+        kafka.settings.clear();
+
+        assertThat(sign()).isPresent();
+        assertThat(identity.signThatOnlyOthersUseTheCatalogue(Shell.NOW)).isEmpty();
+    }
 }

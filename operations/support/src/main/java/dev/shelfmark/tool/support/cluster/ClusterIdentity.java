@@ -14,6 +14,7 @@ import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -140,8 +141,10 @@ public record ClusterIdentity(CatalogueStore store, Brokers brokers) {
         List<BrokerHeartbeat> heartbeats = currentHeartbeats(readStatus(now));
         return heartbeatFromElsewhere(heartbeats).filter(sign -> {
             Set<Integer> active = activeAmong(heartbeats, brokers.registeredBrokers());
-            Map<Integer, Config> settings = brokers.brokerSettings(active);
-            return active.stream().allMatch(id -> namesKafkasOwnManager(settings.get(id)));
+            // We judge by the brokers that answer, so that a slow one cannot hide a copy.
+            Collection<Config> shown = brokers.brokerSettings(active).values();
+            return active.isEmpty()
+                    || (!shown.isEmpty() && shown.stream().allMatch(ClusterIdentity::namesKafkasOwnManager));
         });
     }
 
