@@ -1,7 +1,6 @@
 package dev.shelfmark.tool.repair;
 
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
-import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.kafka.KafkaMapping;
@@ -126,14 +125,13 @@ final class PartitionRepairTest extends TieredCluster {
         for (String command : List.of("state", "explain orders", "check", "rollback --dry-run" + BROKERS)) {
             assertThat(shell.runConfigured(command).terminal()).contains("cannot replay", "shelfmark repair");
         }
-        assertThat(repair("").exits(0).err()).contains("would repair 3", "the command locks 1 partition");
+        assertThat(repair("").exits(0).err()).contains("would repair 1", "the command locks 1 partition");
         assertThat(coordination().repairLock()).isEqualTo(RepairLock.NONE);
 
         assertThat(repair(" --yes --output json").exits(0).out()).containsOnlyOnce("\"kind\" : \"QUARANTINED\"");
 
         assertThat(version(orders.key())).isEqualTo(required);
-        assertThat(Stream.of(revived, lost).map(this::state))
-                .containsExactly(DELETE_SEGMENT_STARTED, COPY_SEGMENT_FINISHED);
+        assertThat(Stream.of(revived, lost).map(this::state)).containsOnly(COPY_SEGMENT_FINISHED);
         assertThat(everLocked).containsExactly(orders.key());
         assertThat(coordination().repairLock().partitions()).isEmpty();
         assertThat(shell.store().cluster(Shell.CLUSTER).orElseThrow().revision())

@@ -109,8 +109,7 @@ final class RecoveryTest extends TieredCluster {
         assertThat(shell.store().coordination(Shell.CLUSTER).orElseThrow().replaces())
                 .containsExactlyInAnyOrder("found", "seen");
         assertThat(Stream.of(expired, halfDeleted, begun, newer).map(this::state))
-                .containsExactly(
-                        DELETE_SEGMENT_FINISHED, DELETE_SEGMENT_STARTED, COPY_SEGMENT_FINISHED, COPY_SEGMENT_FINISHED);
+                .containsOnly(COPY_SEGMENT_FINISHED);
         assertThat(object(orders, halfDeleted, "indexes")).exists();
     }
 

@@ -161,16 +161,10 @@ class RecoveryBrokerTest {
         Site(CatalogueServer catalogue, TestCluster cluster) {
             this.catalogue = catalogue;
             this.cluster = cluster;
-            Map<String, String> settings = new HashMap<>(catalogue.ownerSettings());
-            settings.put("kafka.bootstrap.servers", cluster.bootstrapServers());
-            settings.put("bucket", cluster.remoteTier().toAbsolutePath().toString());
-            settings.put("bucket.aiven.custom.metadata", "REMOTE_SIZE,OBJECT_KEY");
-            Path tool = ShelfmarkCommand.in(cluster.directory().resolve("tool"), settings, "")
-                    .directory();
-            this.config = tool.resolve(ShelfmarkCommand.CONFIG);
+            this.config = writeConfiguration(catalogue, cluster);
             this.placeholders = Map.of(
                     "plan.jsonl",
-                    tool.resolve("plan.jsonl").toString(),
+                    config.resolveSibling("plan.jsonl").toString(),
                     "broker:9092",
                     cluster.bootstrapServers(),
                     "BROKER",
@@ -261,6 +255,9 @@ class RecoveryBrokerTest {
                     .usingRecursiveFieldByFieldElementComparatorIgnoringFields(
                             "brokerId", "eventTimestampMs", "version", "finishedVersion")
                     .isEqualTo(rows);
+            TwoBrokers.eventually(
+                    "the broker to delete the revived rows",
+                    () -> assertThat(liveRows(expiring)).allMatch(row -> row.endOffset() >= start));
             verify();
             assertThat(expiring.offsets(0).start()).isPositive().isEqualTo(start);
             return output;
@@ -491,6 +488,32 @@ class RecoveryBrokerTest {
     private static void lose(JdbcCatalogue catalogue) {
         catalogue.server().dropDatabase(JdbcCatalogue.DATABASE);
         catalogue.createDatabase(JdbcCatalogue.DATABASE);
+    }
+
+    static void pause(CatalogueServer catalogue, TestCluster cluster) {
+        runAsOwner(catalogue, cluster, "state set " + cluster.clusterId() + " recovering --yes --note recovery")
+                .exits(0);
+    }
+
+    /** Runs a command whose configuration file names this catalogue, and this cluster's brokers and bucket. */
+    static ShelfmarkCommand.Result runAsOwner(CatalogueServer catalogue, TestCluster cluster, String command) {
+        Stream<String> config =
+                Stream.of("--config", writeConfiguration(catalogue, cluster).toString());
+        ShelfmarkCommand.Result result = ShelfmarkCommand.inProcess(
+                Clock.systemUTC(),
+                Stream.concat(Stream.of(command.split(" ")), config).toArray(String[]::new));
+        System.err.println("$ " + command + "\n" + result.output());
+        return result;
+    }
+
+    private static Path writeConfiguration(CatalogueServer catalogue, TestCluster cluster) {
+        Map<String, String> settings = new HashMap<>(catalogue.ownerSettings());
+        settings.put("kafka.bootstrap.servers", cluster.bootstrapServers());
+        settings.put("bucket", cluster.remoteTier().toAbsolutePath().toString());
+        settings.put("bucket.aiven.custom.metadata", "REMOTE_SIZE,OBJECT_KEY");
+        return ShelfmarkCommand.in(cluster.directory().resolve("tool"), settings, "")
+                .directory()
+                .resolve(ShelfmarkCommand.CONFIG);
     }
 
     /** Copies a database, and drops any existing database with the target's name. */

@@ -70,7 +70,11 @@ final class TieringOffAndOnBrokerTest {
             run("state set " + cluster.clusterId() + " recovering --yes --note backup")
                     .exits(0);
             broker.resume();
-            run("repair --yes --trust-bucket" + brokersAndBucket(cluster)).exits(0);
+            String options = " --trust-bucket" + brokersAndBucket(cluster);
+            String retire = "repair --yes --topic restored --retire restored --age 0s";
+            assertThat(run("repair --yes" + options).exits(1).output())
+                    .containsIgnoringWhitespaces("is ready", "leave tiering off for restored", retire);
+            run(retire + options).exits(0);
             topic.configure("remote.storage.enable", "true");
 
             ledger.write(100);

@@ -199,7 +199,8 @@ public final class CheckSession implements AutoCloseable {
             return;
         }
         new WrongBucketCheck(checker, index, mode)
-                .require(". If this is the right bucket, add --trust-bucket. Nothing was changed");
+                .require(". First " + ClusterIdentity.CHECK_FIRST
+                        + ". If this is the right bucket, add --trust-bucket. Nothing was changed");
     }
 
     @Override

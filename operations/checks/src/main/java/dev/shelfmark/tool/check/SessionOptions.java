@@ -6,6 +6,7 @@ import dev.shelfmark.tool.storage.bucket.BucketOptions;
 import dev.shelfmark.tool.storage.bucket.S3Bucket;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.SelectionOptions;
+import dev.shelfmark.tool.support.cluster.ClusterIdentity;
 import dev.shelfmark.tool.support.console.OutputOption;
 import dev.shelfmark.tool.support.failure.CommandException;
 import picocli.CommandLine.Mixin;
@@ -42,7 +43,8 @@ public final class SessionOptions {
 
     @Option(
             names = "--trust-bucket",
-            description = "Continue even if the bucket appears to be the wrong one, or an old copy.")
+            description = "Continue even if the bucket appears to be the wrong one, or an old copy. First "
+                    + ClusterIdentity.CHECK_FIRST + ".")
     boolean trustBucket;
 
     @Option(

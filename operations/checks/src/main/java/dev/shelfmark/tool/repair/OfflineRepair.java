@@ -2,6 +2,7 @@ package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.store.cluster.QuarantinedPartition;
@@ -79,6 +80,7 @@ record OfflineRepair(
         RepairPlan plan;
         try (Recovery recovery = pauseTiering()) {
             awaitBrokers(recovery, brokers);
+            requireNoWorkingCopy(recovery, brokers);
             Set<PartitionKey> leaderless = leaderlessPartitions();
             plan = repairRows(recovery, leaderless);
             recovery.writeBarrier();
@@ -207,6 +209,20 @@ record OfflineRepair(
                 .isEmpty();
     }
 
+    /** We leave the cluster paused, because only a repair with its own brokers can show that it may resume. */
+    private void requireNoWorkingCopy(Recovery recovery, Brokers brokers) {
+        Set<Integer> paused = session.store().administration().heartbeats(checker.clusterId()).stream()
+                .filter(recovery::isAcknowledgedBy)
+                .map(BrokerHeartbeat::brokerId)
+                .collect(Collectors.toSet());
+        Optional<String> copy = new CopyProbe(session, checker, brokers)
+                .evidence(checker.topics().selected(), paused);
+        if (copy.isPresent()) {
+            throw staysPaused(copy.get() + ". No row was changed. To resume, run this again with the brokers and the"
+                    + " bucket that belong to this catalogue");
+        }
+    }
+
     private RepairPlan repairRows(Recovery recovery, Set<PartitionKey> leaderless) {
         RepairExecutor executor = new RepairExecutor(session.store().store(), recovery::check);
         RepairPlan plan =
@@ -229,7 +245,7 @@ record OfflineRepair(
                     + Formats.count(QuarantineNotice.MAX_NAMED)
                     + " can stay quarantined. Start their replicas, or delete their topics, and run this again");
         }
-        return plan.reasonToStayPaused(checker.clusterId());
+        return plan.reasonToStayPaused(checker);
     }
 
     /** Verifies the repaired rows by reading the store as a broker would, instead of trusting the findings. */

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.repair;
 
+import com.google.common.collect.Maps;
 import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.store.Generations;
 import dev.shelfmark.store.PartitionKey;
@@ -7,6 +8,7 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
+import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.store.cluster.QuarantinedPartition;
@@ -41,9 +43,10 @@ record PartitionLocker(StoreAdministration administration, Brokers brokers, Brok
                 Quarantine.underRepair(Generations.firstVersionAfter(partition.newestVersion())));
     }
 
-    /** Returns the locked partitions. */
-    List<QuarantinedPartition> partitions() {
-        return coordination().repairLock().partitions();
+    Set<PartitionKey> lockedKeys() {
+        return coordination().repairLock().partitions().stream()
+                .map(QuarantinedPartition::key)
+                .collect(Collectors.toSet());
     }
 
     /** Locks partitions, replacing their earlier entries, and returns the lock's new revision. */
@@ -101,11 +104,20 @@ record PartitionLocker(StoreAdministration administration, Brokers brokers, Brok
             int id = broker.brokerId();
             if (registered.getOrDefault(id, false)
                     && broker.registration().state() != BrokerRegistration.State.NONE
-                    && coordination.statusOf(id).quarantine().acknowledgedLock() < revision) {
+                    && !hasAcknowledged(coordination.statusOf(id), revision)) {
                 unacknowledged.add(id);
             }
         }
         return unacknowledged;
+    }
+
+    Set<Integer> brokersThatAcknowledged(long revision) {
+        return Maps.filterValues(coordination().statuses(), status -> hasAcknowledged(status, revision))
+                .keySet();
+    }
+
+    private static boolean hasAcknowledged(BrokerStatus status, long revision) {
+        return status.quarantine().acknowledgedLock() >= revision;
     }
 
     private CoordinationState coordination() {

@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.repair;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
 import dev.shelfmark.audit.status.QuarantineStatus;
 import dev.shelfmark.store.Generations;
 import dev.shelfmark.store.PartitionKey;
@@ -39,6 +40,7 @@ import java.util.stream.Stream;
  *
  * <ol>
  *   <li>locks the partitions for repair, and waits for the brokers to acknowledge the lock;
+ *   <li>gives up if a leader {@linkplain CopyProbe ignores the lock};
  *   <li>repairs their rows;
  *   <li>checks again, to verify that the rows cover the leaders' logs;
  *   <li>resumes each verified partition by beginning a new generation of its version, and unlocks it.
@@ -139,8 +141,7 @@ final class PartitionRepair implements Repair {
      */
     private void unlockResumedPartitions() {
         QuarantineStatus status = readStatus();
-        locker.remove(locker.partitions().stream()
-                .map(QuarantinedPartition::key)
+        locker.remove(locker.lockedKeys().stream()
                 .filter(key -> status.readQuarantines(session.listing(), key).isEmpty())
                 .collect(Collectors.toSet()));
     }
@@ -157,8 +158,7 @@ final class PartitionRepair implements Repair {
         if (!areAllNamed && !session.filter().isPartial()) {
             failures.add("brokers have quarantined more partitions than they have listed so far; run this again");
         }
-        Set<PartitionKey> locked =
-                locker.partitions().stream().map(QuarantinedPartition::key).collect(Collectors.toSet());
+        Set<PartitionKey> locked = locker.lockedKeys();
         List<PartitionKey> pending = pending(readStatus());
         List<PartitionKey> batch = Stream.concat(
                         pending.stream().filter(locked::contains),
@@ -232,6 +232,7 @@ final class PartitionRepair implements Repair {
     private void lock(List<CheckedPartition> partitions) {
         List<QuarantinedPartition> entries =
                 partitions.stream().map(PartitionLocker::entryOf).toList();
+        Set<PartitionKey> newlyLocked = Sets.difference(Set.copyOf(keysOf(partitions)), locker.lockedKeys());
         long revision = locker.add(entries);
         session.print("locked " + Formats.count(entries.size(), "partition")
                 + " for repair; other partitions are not affected");
@@ -242,6 +243,12 @@ final class PartitionRepair implements Repair {
             session.progress()
                     .warning("some brokers have not acknowledged the repair lock: " + silent
                             + ". If they write to a locked partition, the partition will stay quarantined");
+        }
+        Optional<String> copy = new CopyProbe(session, checker, locker.brokers())
+                .evidence(keysOf(partitions), locker.brokersThatAcknowledged(revision));
+        if (copy.isPresent()) {
+            locker.remove(newlyLocked);
+            throw CommandException.refused(copy.get() + ". This run's locks are released");
         }
     }
 
@@ -298,7 +305,7 @@ final class PartitionRepair implements Repair {
         return obstacle(partition, policy.without(RepairPolicy.Permission.REWRITE_ROWS), (int) unrepaired);
     }
 
-    private static Optional<String> obstacle(CheckedPartition partition, RepairPolicy permitted, int notApplied) {
+    private Optional<String> obstacle(CheckedPartition partition, RepairPolicy permitted, int notApplied) {
         if (partition.findings().stream()
                 .anyMatch(finding -> finding.cause() == FindingCause.UNREADABLE_ROW && !permitted.rewrites(finding))) {
             return Optional.of("some of its rows cannot be read; add --rewrite");
@@ -306,8 +313,7 @@ final class PartitionRepair implements Repair {
         RepairPlan.Builder plan = new RepairPlan.Builder(permitted);
         plan.add(partition.findings());
         plan.addNotApplied(notApplied);
-        return plan.build(new CheckSummary(1, 0, partition.omissions()))
-                .reasonToStayPaused(partition.place().clusterId());
+        return plan.build(new CheckSummary(1, 0, partition.omissions())).reasonToStayPaused(checker);
     }
 
     private Optional<PartitionSummary> readSummary(PartitionKey key) {

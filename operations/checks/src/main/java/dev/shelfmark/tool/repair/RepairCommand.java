@@ -28,7 +28,8 @@ import picocli.CommandLine.Option;
         description = {
             "Repairs the problems that 'check' finds in the catalogue. Without --yes, it only shows"
                     + " what it would do. It also removes the partition summaries that deleted topics leave"
-                    + " behind, and writes a missing cutover marker. It never deletes objects.",
+                    + " behind, and writes a missing cutover marker. It never deletes objects, and it ends a finished"
+                    + " row only with --retire or --rewrite.",
             "If a partition is quarantined or has lost rows, the command adds the missing rows from"
                     + " the bucket, verifies that they cover the leader's log, and ends the quarantine. Other"
                     + " partitions keep working in the meantime. If the whole catalogue is lost or the brokers"
@@ -57,8 +58,9 @@ public final class RepairCommand extends ToolCommand {
             paramLabel = "TOPIC",
             split = ",",
             description = "Retire the finished rows of these topics (names, patterns or ids) if their objects are"
-                    + " lost, their topic was deleted, or their records are not in the log. Kafka may then"
-                    + " move the log start offset permanently.")
+                    + " lost, their topic is deleted or no longer tiered, or their records are not in the log."
+                    + " Kafka may then move the log start offset permanently, so first " + ClusterIdentity.CHECK_FIRST
+                    + ".")
     private List<String> retire = new ArrayList<>();
 
     @Option(
@@ -119,8 +121,8 @@ public final class RepairCommand extends ToolCommand {
     }
 
     /**
-     * A copy's topics and logs differ from the original's, whose rows would therefore look dead. Other repairs may be urgent,
-     * so they go ahead even if somebody has forgotten a copy.
+     * A copy's topics and logs differ from the original's, whose rows would therefore look dead. A plain repair may be
+     * urgent and ends no finished row, so it goes ahead even if somebody has forgotten a copy.
      */
     private void requireNoSecondCluster(@Nullable Brokers brokers) {
         if (brokers != null) {

@@ -6,13 +6,19 @@ import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.finding.FindingCause.Remedy;
 import dev.shelfmark.tool.check.finding.FindingCause.Severity;
+import dev.shelfmark.tool.check.rules.ExpiredRows;
+import dev.shelfmark.tool.check.run.ConsistencyChecker;
+import dev.shelfmark.tool.check.snapshot.KnownTopic;
 import dev.shelfmark.tool.repair.RepairPolicy.Permission;
+import dev.shelfmark.tool.support.cluster.ClusterIdentity;
 import dev.shelfmark.tool.support.cluster.StaleOffsets;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param reasonToRecover the first finding that can only be repaired while its partition is locked or tiered storage is
  *     paused, or null
  * @param topicsToRetire the topics with rows that will only be repaired with {@code --retire}
+ * @param topicsWithExpiredRows the ids of the topics with rows that are left to the brokers' retention
  * @param unfinished a line for each thing that the operator still has to do, although tiered storage may resume
  * @param losses the causes of data loss that remain after the repair
  * @param notApplied how many changes could not be applied
@@ -32,6 +39,7 @@ record RepairPlan(
         CheckSummary summary,
         @Nullable Finding reasonToRecover,
         List<String> topicsToRetire,
+        Set<UUID> topicsWithExpiredRows,
         List<String> unfinished,
         List<FindingCause> losses,
         long notApplied) {
@@ -48,22 +56,30 @@ record RepairPlan(
     }
 
     /** Explains why tiered storage must remain paused after the repair, or returns empty if it may resume. */
-    Optional<String> reasonToStayPaused(String clusterId) {
+    Optional<String> reasonToStayPaused(ConsistencyChecker checker) {
         String omissions = String.join("; ", summary.warnings());
         if (losses.stream().anyMatch(cause -> cause.remedy() == Remedy.RETIRE)) {
-            return Optional.of("consumers would get stuck at segments that they cannot read. Restore the missing"
-                    + " objects, or add --retire to give up their records");
+            return Optional.of(
+                    "consumers would get stuck at segments that they cannot read. First " + ClusterIdentity.CHECK_FIRST
+                            + ". Then restore the missing objects, or add --retire to give up their records");
         }
         if (summary.omitted(Unexamined.PARTITIONS)) {
             return Optional.of(omissions);
         }
 
+        List<KnownTopic> topics = topicsWithExpiredRows.stream()
+                .map(id -> checker.topics().topic(id, Optional::empty))
+                .toList();
+        Optional<String> unprotected = ExpiredRows.reasonToStayPaused(topics, checker::readStatus);
+        if (unprotected.isPresent()) {
+            return unprotected;
+        }
         // --accept-data-loss overrides the reasons below, but not those above.
         if (policy.permits(Permission.ACCEPT_DATA_LOSS)) {
             return Optional.empty();
         }
         String howToAccept =
-                ". To accept the permanent loss of the missing records, add --accept-data-loss " + clusterId;
+                ". To accept the permanent loss of the missing records, add --accept-data-loss " + checker.clusterId();
         // An incomplete listing only matters if records are missing, because it may have overlooked their objects.
         if (summary.omitted(Unexamined.COVERAGE) || (summary.omitted(Unexamined.OBJECTS) && !losses.isEmpty())) {
             return Optional.of(omissions + howToAccept);
@@ -83,7 +99,8 @@ record RepairPlan(
     RepairPlan withLoss(FindingCause cause) {
         List<FindingCause> all =
                 Stream.concat(losses.stream(), Stream.of(cause)).distinct().toList();
-        return new RepairPlan(policy, summary, reasonToRecover, topicsToRetire, unfinished, all, notApplied);
+        return new RepairPlan(
+                policy, summary, reasonToRecover, topicsToRetire, topicsWithExpiredRows, unfinished, all, notApplied);
     }
 
     /** Collects a plan without keeping the findings, of which there may be millions. */
@@ -91,6 +108,7 @@ record RepairPlan(
 
         private final RepairPolicy policy;
         private final Set<String> topicsToRetire = new TreeSet<>();
+        private final Set<UUID> topicsWithExpiredRows = new HashSet<>();
         private final Set<String> unfinished = new TreeSet<>();
         private final Set<FindingCause> losses = EnumSet.noneOf(FindingCause.class);
         private @Nullable Finding reasonToRecover;
@@ -123,6 +141,8 @@ record RepairPlan(
             String topic = finding.place().topic();
             if (finding.cause() == FindingCause.TIERING_OFF || finding.cause() == FindingCause.DELETING_WITH_OFFSETS) {
                 unfinished.add(StaleOffsets.leaveTieringOff(topic));
+            } else if (finding.cause() == FindingCause.EXPIRED_ROW) {
+                topicsWithExpiredRows.add(finding.place().key().topicId());
             } else if (policy.needsRetireOption(finding)) {
                 topicsToRetire.add(topic);
             } else if (finding.cause().remedy() == Remedy.RETIRE && policy.isRetirable(finding.place())) {
@@ -146,6 +166,7 @@ record RepairPlan(
                     summary,
                     reasonToRecover,
                     List.copyOf(topicsToRetire),
+                    Set.copyOf(topicsWithExpiredRows),
                     List.copyOf(unfinished),
                     List.copyOf(losses),
                     notApplied);

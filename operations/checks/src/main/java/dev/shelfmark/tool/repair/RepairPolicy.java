@@ -52,7 +52,14 @@ record RepairPolicy(List<String> retirableTopics, Set<Permission> permissions) {
                 .toList();
     }
 
+    /**
+     * Whatever the cause and the mode, a finished row is ended only at the operator's request. The brokers and the bucket
+     * may be those of a copy, to which the original's live rows look dead, and some copies leave no sign.
+     */
     private boolean repairs(Finding finding, CatalogueMode mode) {
+        if (finding.endsFinishedRow()) {
+            return retires(finding) || rewrites(finding);
+        }
         return switch (finding.cause().remedy()) {
             case REPAIR -> true;
             case RECOVER -> mode == CatalogueMode.PAUSED;

@@ -13,6 +13,7 @@ import dev.shelfmark.tool.check.run.ConsistencyChecker;
 import dev.shelfmark.tool.check.snapshot.CatalogueMode;
 import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import dev.shelfmark.tool.support.cli.Workers;
+import dev.shelfmark.tool.support.cluster.ClusterIdentity;
 import dev.shelfmark.tool.support.cluster.StaleOffsets;
 import dev.shelfmark.tool.support.console.Formats;
 import java.util.ArrayList;
@@ -226,6 +227,9 @@ final class RepairRun implements AutoCloseable {
                     .customMetadataWarning()
                     .ifPresent(warning -> session.progress().warning(warning));
         }
+        if (executor == null && table.counts().containsKey(FindingCause.MISSING_ROW)) {
+            session.print("before you add rows, " + ClusterIdentity.CHECK_FIRST);
+        }
         if (table.counts().keySet().stream().anyMatch(FindingCause::withdrawsOffsets)) {
             session.progress().warning("a topic's tiering is off. " + StaleOffsets.KEEP_LOCAL_RECORDS);
         }
@@ -233,8 +237,8 @@ final class RepairRun implements AutoCloseable {
             String rescue = table.counts().containsKey(FindingCause.DELETED_TOPIC)
                     ? "if a topic was lost rather than deleted, first save its records with 'shelfmark restore topic'; "
                     : "";
-            session.print(rescue + "to give up the segments that are marked 'needs --retire', add --retire "
-                    + String.join(",", topicsToRetire));
+            session.print(rescue + "before you give up the segments that are marked 'needs --retire', "
+                    + ClusterIdentity.CHECK_FIRST + ". Then add --retire " + String.join(",", topicsToRetire));
         }
     }
 

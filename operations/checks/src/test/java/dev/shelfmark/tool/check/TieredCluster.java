@@ -3,6 +3,7 @@ package dev.shelfmark.tool.check;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
@@ -15,10 +16,13 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.store.cluster.Refusal;
 import dev.shelfmark.store.cluster.RepairLock;
+import dev.shelfmark.store.cluster.Safeguard;
+import dev.shelfmark.store.cluster.TopicManagerStatus;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.MemoryStoreProvider;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
+import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -168,7 +172,7 @@ public abstract class TieredCluster {
         return result;
     }
 
-    private RepairLock repairLock() {
+    protected RepairLock repairLock() {
         return shell.store()
                 .coordination(Shell.CLUSTER)
                 .map(CoordinationState::repairLock)
@@ -207,6 +211,28 @@ public abstract class TieredCluster {
         return shell.store().cluster(Shell.CLUSTER).map(ClusterRecord::state).orElse(null);
     }
 
+    /** What a repair has to pause. */
+    public enum Paused {
+        NOTHING,
+        THE_PARTITION,
+        THE_CLUSTER
+    }
+
+    /** Call this after the last row has been written. */
+    protected void makeTheRepairPause(Paused paused) {
+        shell.store().initCatalogueId(Shell.CLUSTER, "id");
+        if (paused == Paused.THE_CLUSTER) {
+            shell.registered(ClusterState.RECOVERING);
+        } else if (paused == Paused.THE_PARTITION) {
+            orders.summaryOf(rows().size() + 2, 99, Map.of());
+        }
+    }
+
+    /** Replaces the topic's settings with the defaults and this "key=value". */
+    protected void configureTopic(String setting) {
+        shell.brokers.topics.put(KafkaMapping.uuid(orders.key().topicId()), MemoryBrokers.tiered(TOPIC, setting));
+    }
+
     protected void localStart(long offset) {
         shell.localStart(orders.key().topicId(), TOPIC, 7, offset);
     }
@@ -233,6 +259,10 @@ public abstract class TieredCluster {
     }
 
     protected void heartbeat(int broker, long revision, Instant at) {
+        heartbeat(broker, revision, at, Map.of());
+    }
+
+    protected void heartbeat(int broker, long revision, Instant at, Map<Safeguard, String> safeguardsOff) {
         shell.store()
                 .heartbeat(new BrokerHeartbeat(
                         Shell.CLUSTER,
@@ -245,6 +275,8 @@ public abstract class TieredCluster {
                         revision,
                         Duration.ofSeconds(30),
                         at,
-                        ""));
+                        "",
+                        TopicManagerStatus.NOT_REPORTED,
+                        safeguardsOff));
     }
 }

@@ -436,10 +436,7 @@ final class RepairCommandTest extends TieredCluster {
         localStart(200);
 
         assertThat(repair(" --yes --retire orders --trust-bucket").exits(1).err())
-                .contains(
-                        "repaired 1",
-                        "1 x MISSING_OBJECT",
-                        FindingCause.GAP.kind().advice())
+                .contains("repaired 1", "1 x MISSING_OBJECT", "found no usable segment for these offsets")
                 .doesNotContain(FindingCause.ROW_WITHOUT_OBJECT.kind().advice());
         repair(" --yes" + LOSE).exits(0);
     }

@@ -3,6 +3,7 @@ package dev.shelfmark.tool.repair;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.kafka.KafkaMapping;
@@ -109,6 +110,24 @@ final class StaleLogStartTest extends TieredCluster {
         delete(retired.toBuilder().brokerId(Actor.REPAIR).build());
 
         assertLost("0 to 19");
+    }
+
+    /** Up to 0.9.0, a repair began such deletions, and may have gone by a copy's log start offset. */
+    @Test
+    void aDeletionThatARepairHasBegunProvesNoExpiry() {
+        SegmentRecord marked = finish(upload(segment(0, 19)));
+        whole(segment(20, 29));
+        row(in(DELETE_SEGMENT_STARTED, marked.toBuilder().brokerId(Actor.REPAIR).build()));
+
+        assertLost("0 to 19");
+    }
+
+    @Test
+    void aGapsAdviceDependsOnWhetherTheBucketWasSearched() {
+        whole(segment(20, 29));
+
+        assertThat(shell.runConfigured("check" + BROKERS).err()).containsIgnoringWhitespaces("with --bucket to look");
+        assertThat(check("").err()).containsIgnoringWhitespaces("found no usable segment for these offsets");
     }
 
     @Test

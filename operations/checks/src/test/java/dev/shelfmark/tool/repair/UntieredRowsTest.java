@@ -8,7 +8,6 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.check.TieredCluster;
-import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,33 +20,36 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** A backup has brought back a recent row of a topic whose tiering has been turned off since. */
 final class UntieredRowsTest extends TieredCluster {
 
-    enum Paused {
-        NOTHING,
-        THE_PARTITION,
-        THE_CLUSTER
-    }
-
     private final SegmentRecord recent = at(Shell.NOW.minusSeconds(60), segment(0, 99));
 
     UntieredRowsTest(@TempDir Path directory) throws IOException {
         super(directory);
         shell.registered();
         row(recent);
-        shell.brokers.topics.replaceAll((id, was) -> MemoryBrokers.tiered(TOPIC, "remote.storage.enable=false"));
-    }
-
-    private void makeTheRepairPause(Paused paused) {
-        if (paused == Paused.THE_CLUSTER) {
-            shell.registered(ClusterState.RECOVERING);
-        } else if (paused == Paused.THE_PARTITION) {
-            shell.store().initCatalogueId(Shell.CLUSTER, "id");
-            orders.summaryOf(3, 99, Map.of());
-        }
+        configureTopic("remote.storage.enable=false");
     }
 
     @ParameterizedTest
     @EnumSource(names = {"THE_PARTITION", "THE_CLUSTER"})
-    void aRecoveryRetiresTheRowIfItsObjectsAreGone(Paused paused) {
+    void aRecoveryResumesAndKeepsTheRowEvenIfItsObjectsAreGone(Paused paused) {
+        makeTheRepairPause(paused);
+
+        String advice = repair(" --yes --trust-bucket").exits(1).err();
+
+        assertThat(advice).containsSubsequence("leave tiering off for orders", "belong together", "--retire orders");
+        assertThat(state(recent)).isEqualTo(SegmentState.COPY_SEGMENT_FINISHED);
+        assertThat(state()).isEqualTo(ClusterState.READY);
+        assertThat(repairLock().partitions()).isEmpty();
+
+        String advised = advice.replaceFirst("(?s).*'shelfmark repair( --yes.*?)'.*", "$1");
+        assertThat(repair(advised).exits(1).err()).containsSubsequence("belong together", "--trust-bucket");
+        assertTieringMayComeBack(repair(advised + " --trust-bucket"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"THE_PARTITION", "THE_CLUSTER"})
+    void aRecoveryCompletesADeletionWhoseObjectsAreGone(Paused paused) {
+        row(in(SegmentState.DELETE_SEGMENT_STARTED, recent));
         makeTheRepairPause(paused);
 
         assertTieringMayComeBack(repair(" --yes --trust-bucket"));
@@ -55,7 +57,7 @@ final class UntieredRowsTest extends TieredCluster {
 
     @ParameterizedTest
     @EnumSource
-    void otherwiseTheRepairFailsAndEndsWithACommandThatWorks(Paused paused) {
+    void withItsObjectsTheRepairFailsAndEndsWithACommandThatWorks(Paused paused) {
         upload(recent);
         makeTheRepairPause(paused);
         repair("").exits(1);

@@ -123,6 +123,14 @@ public record Finding(
         return cause == FindingCause.CONTRADICTION && action == null;
     }
 
+    /** Whether the action takes a segment away from consumers. */
+    public boolean endsFinishedRow() {
+        return action instanceof PutRow put
+                && put.before() != null
+                && put.before().finished()
+                && !put.after().finished();
+    }
+
     public boolean isQuarantine() {
         return cause == FindingCause.QUARANTINED;
     }

@@ -44,11 +44,8 @@ public enum FindingCause {
     MISSING_ROW(FindingType.OUTDATED_ROWS, Severity.ERROR, Remedy.RECOVER),
     /** The row lacks the storage plugin's custom metadata. */
     MISSING_CUSTOM_METADATA(FindingType.INCOMPLETE_ROW, Severity.WARNING, Remedy.REPAIR),
-    /**
-     * A segment lies below the log start offset. Kafka would still count it towards retention.bytes, and so delete too
-     * many other segments.
-     */
-    EXPIRED_ROW(FindingType.OUTDATED_ROWS, Severity.WARNING, Remedy.RECOVER),
+    /** A finished segment lies below the log start offset while tiered storage is paused. Only a broker deletes it. */
+    EXPIRED_ROW(FindingType.OUTDATED_ROWS, Severity.WARNING, Remedy.BY_HAND),
     /** At least one object of a finished segment is missing from the bucket. */
     ROW_WITHOUT_OBJECT(FindingType.MISSING_OBJECT, Severity.LOSS, Remedy.RETIRE),
     /**
@@ -104,7 +101,7 @@ public enum FindingCause {
     TIERING_OFF(FindingType.LEFTOVER_SEGMENT, Severity.WARNING, Remedy.RETIRE),
     /** Like {@link #TIERING_OFF}, but the deletion has only just begun, and has left the highest offsets standing. */
     DELETING_WITH_OFFSETS(FindingType.LEFTOVER_SEGMENT, Severity.WARNING, Remedy.RETIRE),
-    /** Like {@link #TIERING_OFF}, but a recovery has found that the segment's objects are gone. */
+    /** Like {@link #TIERING_OFF}, but the row is unfinished, and a recovery has found that it has no objects. */
     DELETED_WITH_TIERING(FindingType.LEFTOVER_SEGMENT, Severity.WARNING, Remedy.RECOVER),
     /** The topic's tiering is off, but the partition summary still has the highest offsets of records on disk. */
     STALE_OFFSETS(FindingType.STALE_OFFSETS, Severity.WARNING, Remedy.REPAIR),

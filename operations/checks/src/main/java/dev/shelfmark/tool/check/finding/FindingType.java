@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.check.finding;
 
 import dev.shelfmark.audit.status.NextSteps;
+import dev.shelfmark.tool.support.cluster.ClusterIdentity;
 import dev.shelfmark.tool.support.cluster.StaleOffsets;
 import java.util.List;
 import java.util.stream.Stream;
@@ -40,7 +41,8 @@ public enum FindingType {
             "A segment's row is unreadable or contradicts the segment, so lookups in its" + " partition may fail.",
             "A repair can rewrite the row from the segment's objects. However, if a newer release of"
                     + " Shelfmark wrote the row, use that release instead. If the objects are wrong rather"
-                    + " than the row, restore them, or remove them and give up their records with --retire."),
+                    + " than the row, restore them. If you cannot, " + ClusterIdentity.CHECK_FIRST
+                    + ". Then remove the objects, and give up their records with --retire."),
     OUTDATED_ROWS(
             "The catalogue has lost changes to a partition. Brokers may miss segments, refuse the"
                     + " partition, or count expired segments towards retention.bytes.",
@@ -48,7 +50,8 @@ public enum FindingType {
     MISSING_OBJECT(
             "A finished segment is missing one of its objects, so consumers get stuck when they"
                     + " reach the segment.",
-            "Check that the bucket and the prefix are correct, and restore the objects from an earlier"
+            "First " + ClusterIdentity.CHECK_FIRST
+                    + ". If the prefix is correct too, restore the objects from an earlier"
                     + " version or a copy. As a last resort, move consumers past the segment's offsets and retire"
                     + " the row once it is older than --age, which leaves a gap or permanently moves the log start offset."),
     DAMAGED_SEGMENT(
@@ -64,8 +67,9 @@ public enum FindingType {
     OUTSIDE_LOG(
             "A segment contains records that are not in the brokers' log, so it may be their only copy. This happens"
                     + " after an unclean leader election, or when the brokers' disks are lost or restored from a snapshot.",
-            "If these brokers are a copy of another cluster, the segment belongs to the original, and the copy needs"
-                    + " its own bucket or prefix. If disks were lost, restore the newest ones if you can. Otherwise, save"
+            "First " + ClusterIdentity.CHECK_FIRST
+                    + ". If these brokers are a copy, the segment belongs to the original, and the copy needs"
+                    + " its own database and bucket. If disks were lost, restore the newest ones if you can. Otherwise, save"
                     + " the objects elsewhere if you need their records, and then retire the row and delete the objects."),
     ONLY_LOCAL(
             "Brokers consider some offsets to be tiered, although no readable segment contains them."
@@ -130,7 +134,8 @@ public enum FindingType {
                     + " was lost with the brokers' disks looks the same as a deleted one.",
             "If nobody meant to delete the topic, first save its records with 'shelfmark restore topic'. If tiering is"
                     + " off, leave it off while the rows exist, or records on disk would be lost. To destroy the segments,"
-                    + " retire the rows once they are older than --age, and run 'shelfmark clean'."),
+                    + " first " + ClusterIdentity.CHECK_FIRST
+                    + ". Then retire the rows once they are older than --age, and run 'shelfmark clean'."),
     STALE_OFFSETS(
             "A topic's tiering is off and its segments are gone, but their offsets still count as tiered. If tiering is"
                     + " turned on again, the leader skips the records on its disk, and local retention deletes them.",

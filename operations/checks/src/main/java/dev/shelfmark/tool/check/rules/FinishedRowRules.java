@@ -1,7 +1,6 @@
 package dev.shelfmark.tool.check.rules;
 
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
-import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
 
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.check.finding.Finding;
@@ -17,8 +16,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Finds the finished rows that should be removed, because their segments have expired, have lost their objects or are
- * not part of the brokers' log. The remaining finished rows are compared with their objects.
+ * Finds the finished rows that consumers cannot read, because their segments have expired, have lost their objects or
+ * are not part of the brokers' log. The remaining finished rows are compared with their objects.
  */
 final class FinishedRowRules {
 
@@ -28,7 +27,7 @@ final class FinishedRowRules {
         List<Finding> findings = new ArrayList<>();
         List<SegmentRecord> readable = new ArrayList<>();
         for (SegmentRecord row : snapshot.rows().in(COPY_SEGMENT_FINISHED)) {
-            Optional<Finding> finding = reasonToRemove(snapshot, row);
+            Optional<Finding> finding = whyUnreadable(snapshot, row);
             if (finding.isEmpty()) {
                 readable.add(row);
                 finding = compareWithObjects(snapshot, row);
@@ -73,7 +72,7 @@ final class FinishedRowRules {
         return objects != null && objects.complete() && objects.hasProblem() && !snapshot.isBelowLogStart(row);
     }
 
-    private static Optional<Finding> reasonToRemove(PartitionSnapshot snapshot, SegmentRecord row) {
+    private static Optional<Finding> whyUnreadable(PartitionSnapshot snapshot, SegmentRecord row) {
         if (snapshot.isPaused() && snapshot.isBelowLogStart(row)) {
             return Optional.of(expired(snapshot, row));
         }
@@ -92,16 +91,9 @@ final class FinishedRowRules {
     }
 
     private static Finding expired(PartitionSnapshot snapshot, SegmentRecord row) {
-        Finding finding = snapshot.finding(
-                FindingCause.EXPIRED_ROW,
-                row,
-                "the segment has expired, because the log starts at offset "
-                        + snapshot.log().start());
-        if (snapshot.hasNoObjects(row)) {
-            return finding.withAction(snapshot.retirementOf(row));
-        }
-        // We only begin the deletion, so that a broker finishes it and deletes the remaining objects.
-        return finding.withAction(snapshot.transitionOf(row, DELETE_SEGMENT_STARTED));
+        String detail = "the segment has expired, because the log starts at offset "
+                + snapshot.log().start();
+        return snapshot.finding(FindingCause.EXPIRED_ROW, row, detail).withAdvice(ExpiredRows.advice(snapshot.topic()));
     }
 
     private static Finding withoutObjects(PartitionSnapshot snapshot, SegmentRecord row, String remark) {
@@ -113,7 +105,7 @@ final class FinishedRowRules {
     private static Optional<Finding> compareWithObjects(PartitionSnapshot snapshot, SegmentRecord row) {
         SegmentObjects objects = snapshot.objectsOf(row);
         if (snapshot.isLost(row)) {
-            // This row was changed within --age, or reasonToRemove would have caught it. Do not retire it yet, because
+            // This row was changed within --age, or whyUnreadable would have caught it. Do not retire it yet, because
             // we may be looking at a replica of the bucket that is lagging behind.
             return Optional.of(withoutObjects(snapshot, row, "; the segment is more recent than --age"));
         }

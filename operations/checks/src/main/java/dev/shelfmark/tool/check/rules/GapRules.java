@@ -27,6 +27,11 @@ import org.jspecify.annotations.Nullable;
 /** Finds offsets of a partition that no readable segment holds. */
 public final class GapRules {
 
+    /** Replaces the usual advice, which is to search the bucket. */
+    private static final String AFTER_SEARCH = "The command found no usable segment for these offsets in the bucket."
+            + " Keep the objects that other findings name, and restore missing ones if you can. Otherwise, see"
+            + " docs/guides/repair.md#move-consumers-past-a-gap.";
+
     private GapRules() {}
 
     static List<Finding> evaluate(PartitionSnapshot snapshot, SegmentCoverage coverage) {
@@ -160,10 +165,11 @@ public final class GapRules {
 
     private static Finding finding(PartitionSnapshot snapshot, Coverage.Gap gap, @Nullable Integer epoch) {
         FindingCause cause = gap.position() == Coverage.Position.LOCAL ? FindingCause.ONLY_LOCAL : FindingCause.GAP;
-        return Finding.of(
+        Finding finding = Finding.of(
                         cause,
                         snapshot.place(),
                         "no readable segment holds offsets " + gap.start() + " to " + gap.end())
                 .withOffsets(gap.start(), gap.end(), epoch);
+        return cause == FindingCause.GAP && snapshot.objects() != null ? finding.withAdvice(AFTER_SEARCH) : finding;
     }
 }

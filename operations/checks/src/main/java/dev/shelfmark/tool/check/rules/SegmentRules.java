@@ -75,7 +75,7 @@ public final class SegmentRules {
         for (SegmentRecord row : snapshot.rows().live()) {
             String detail = "the topic's tiering was turned off (remote.storage.enable is false)";
             if (!snapshot.isInFlight(row)) {
-                boolean isDeleted = snapshot.isPaused() && snapshot.hasNoObjects(row);
+                boolean isDeleted = !row.finished() && snapshot.isPaused() && snapshot.hasNoObjects(row);
                 FindingCause cause = isDeleted ? FindingCause.DELETED_WITH_TIERING : FindingCause.TIERING_OFF;
                 findings.add(snapshot.leftover(cause, row, detail).withAction(snapshot.retirementOf(row)));
             } else if (row.state() != SegmentState.DELETE_SEGMENT_STARTED || row.eventTimestampMs() < stalledMs) {

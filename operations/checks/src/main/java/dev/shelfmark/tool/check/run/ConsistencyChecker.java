@@ -20,6 +20,7 @@ import dev.shelfmark.tool.check.snapshot.PartitionRows;
 import dev.shelfmark.tool.check.snapshot.Sources;
 import dev.shelfmark.tool.check.snapshot.Topics;
 import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.cluster.ClusterIdentity;
 import dev.shelfmark.tool.support.cluster.MarkerStatus;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
@@ -136,8 +137,8 @@ public final class ConsistencyChecker {
         ofBucket = verdict.findings();
         if (verdict.doubt() != null) {
             index = null;
-            whyBucketIsUnlisted =
-                    verdict.doubt() + ". If this is the right bucket, run 'shelfmark check --trust-bucket'";
+            whyBucketIsUnlisted = verdict.doubt() + ". First " + ClusterIdentity.CHECK_FIRST
+                    + ". If this is the right bucket, run 'shelfmark check --trust-bucket'";
         }
     }
 

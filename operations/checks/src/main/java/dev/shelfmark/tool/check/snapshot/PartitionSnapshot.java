@@ -271,18 +271,13 @@ public record PartitionSnapshot(
         return topic.existence() == TopicExistence.PRESENT && !isTieringOff() && log.start() < 0;
     }
 
-    /** The action that retires a row, without deleting its objects. */
-    public Finding.PutRow retirementOf(SegmentRecord row) {
-        return transitionOf(row, DELETE_SEGMENT_FINISHED);
-    }
-
     /**
-     * The action that changes a row's state, and records {@code repair} instead of a broker as the author of the
-     * change.
+     * The action that retires a row without deleting its objects, and records {@code repair} instead of a broker as the
+     * author of the change.
      */
-    public Finding.PutRow transitionOf(SegmentRecord row, SegmentState to) {
+    public Finding.PutRow retirementOf(SegmentRecord row) {
         SegmentRecord after = row.toBuilder()
-                .state(to)
+                .state(DELETE_SEGMENT_FINISHED)
                 .brokerId(row.state() == SegmentState.DELETE_SEGMENT_STARTED ? Actor.REPAIR_OF_DELETION : Actor.REPAIR)
                 .eventTimestampMs(now.toEpochMilli())
                 .build();

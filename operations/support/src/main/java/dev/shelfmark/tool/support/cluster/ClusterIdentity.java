@@ -56,6 +56,10 @@ public record ClusterIdentity(CatalogueStore store, Brokers brokers) {
                     + " minutes after the process has stopped, so if you have only replaced, removed or reconfigured a"
                     + " broker, wait that long";
 
+    /** Comes before any advice to give up rows or to trust a bucket, because a copy's view of the original looks like damage. */
+    public static final String CHECK_FIRST =
+            "check that the brokers, the bucket and the database belong together, rather than to a cluster and its copy";
+
     private static final Set<Refusal.Kind> PAUSES_OF_A_COPY =
             Set.of(Refusal.Kind.DUPLICATE_BROKER, Refusal.Kind.FOREIGN_PROCESS, Refusal.Kind.OLDER_DISKS);
 

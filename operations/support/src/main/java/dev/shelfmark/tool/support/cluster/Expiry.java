@@ -1,8 +1,6 @@
 package dev.shelfmark.tool.support.cluster;
 
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
-import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
-import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
 
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionKey;
@@ -137,8 +135,7 @@ public record Expiry(
                 .orElse(Long.MAX_VALUE);
         long next = log.start();
         for (SegmentRecord row : uploaded) {
-            boolean isDeleted = row.state() == DELETE_SEGMENT_STARTED
-                    || (row.state() == DELETE_SEGMENT_FINISHED && row.brokerId() != Actor.REPAIR);
+            boolean isDeleted = row.state().inDeletion() && row.brokerId() != Actor.REPAIR;
             if (isDeleted && row.version() > oldestVersion) {
                 next = Math.max(next, row.endOffset() + 1);
             }

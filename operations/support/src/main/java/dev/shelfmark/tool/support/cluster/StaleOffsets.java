@@ -30,8 +30,9 @@ public final class StaleOffsets {
 
     /** Returns the warning for a topic that still has rows although its tiering is off. */
     public static String leaveTieringOff(String topic) {
-        return "leave tiering off for " + topic + " until 'shelfmark repair --yes --topic " + topic + " --retire "
-                + topic + " --age 0s' has given up its old segments, or the records on disk would be lost";
+        return "leave tiering off for " + topic + " until its old segments are given up, or the records on disk would"
+                + " be lost. First " + ClusterIdentity.CHECK_FIRST + ". Then run 'shelfmark repair --yes --topic "
+                + topic + " --retire " + topic + " --age 0s'";
     }
 
     /** Whether a partition has stale offsets, provided that its topic's tiering is off. */

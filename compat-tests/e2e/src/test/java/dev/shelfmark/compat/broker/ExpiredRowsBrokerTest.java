@@ -1,0 +1,177 @@
+package dev.shelfmark.compat.broker;
+
+import static dev.shelfmark.compat.broker.RecoveryBrokerTest.runAsOwner;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
+import dev.shelfmark.compat.harness.SkippedBackEnds;
+import dev.shelfmark.compat.remote.StoragePoint;
+import dev.shelfmark.store.SegmentRecord;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A backup brings back the expired rows of topics that are at their limit by size, and a repair leaves them to the broker. */
+@Tag("long-commands")
+@Timeout(900)
+final class ExpiredRowsBrokerTest {
+
+    private static final int RECORDS = 400;
+
+    @ParameterizedTest
+    @CsvSource({"3.9.2, true", "4.4.0, true", "3.9.2, false", "4.4.0, false"})
+    void theBrokerDeletesTheRowsAndNothingElse(String version, boolean isProtected) throws IOException {
+        SkippedBackEnds.abortIfNamed("postgres");
+        KafkaDistribution kafka = KafkaDistribution.release(version);
+        try (JdbcCatalogue catalogue = JdbcCatalogue.start();
+                TestCluster cluster = TestCluster.builder()
+                        .kafka(kafka)
+                        .catalogue(catalogue.brokerProperties())
+                        .brokerConfig("rlmm.config.retention.protection.enable", String.valueOf(isProtected))
+                        .startAsNew(catalogue);
+                Limited withObjects =
+                        new Limited(catalogue, cluster.create(kafka.suiting(TopicSpec.named("with", 1))));
+                Limited without =
+                        new Limited(catalogue, cluster.create(kafka.suiting(TopicSpec.named("without", 1))))) {
+            List<Limited> topics = List.of(withObjects, without);
+            Broker broker = cluster.broker(1);
+            topics.forEach(Limited::tierMore);
+            Map<Path, byte[]> objects = withObjects.readObjects();
+            RecoveryBrokerTest.copy(catalogue.server(), JdbcCatalogue.DATABASE, "backup");
+            // The restart puts the backup's rows into an epoch that the log no longer has once they have expired.
+            cluster.restart(broker);
+            topics.forEach(Limited::tierMore);
+            withObjects.expireAllBut(RECORDS * 3 / 2);
+            without.expireAllBut(RECORDS / 2);
+
+            broker.stop();
+            FileTrees.delete(broker.journal());
+            RecoveryBrokerTest.copy(catalogue.server(), "backup", JdbcCatalogue.DATABASE);
+            for (Map.Entry<Path, byte[]> object : objects.entrySet()) {
+                Files.write(object.getKey(), object.getValue());
+            }
+            RecoveryBrokerTest.pause(catalogue, cluster);
+            broker.storage().failAt(StoragePoint.BEFORE_DELETE);
+            broker.start();
+            cluster.awaitUp(broker);
+            topics.forEach(each -> each.topic.leader(0));
+
+            if (!isProtected) {
+                assertThat(runAsOwner(catalogue, cluster, "repair --yes")
+                                .exits(1)
+                                .output())
+                        .containsIgnoringWhitespaces("remains paused", "Set retention.bytes=-1 on with, without");
+                topics.forEach(each -> each.topic.configure("retention.bytes", "-1"));
+                TwoBrokers.eventually(
+                        "the lifted limits",
+                        () -> runAsOwner(catalogue, cluster, "repair").exits(0));
+            }
+            assertThat(runAsOwner(catalogue, cluster, "repair --yes").exits(0).output())
+                    .contains("the segment has expired");
+            topics.forEach(each -> TwoBrokers.eventually(
+                    "a note of the rows", () -> assertThat(each.check()).contains("due for deletion")));
+
+            broker.storage().release(StoragePoint.BEFORE_DELETE);
+            topics.forEach(Limited::assertOnlyExpiredRowsGo);
+        }
+    }
+
+    private static final class Limited implements AutoCloseable {
+
+        private final JdbcCatalogue catalogue;
+        private final TieredTopic topic;
+        private final Ledger ledger;
+        private List<SegmentRecord> kept = List.of();
+
+        Limited(JdbcCatalogue catalogue, TieredTopic topic) {
+            this.catalogue = catalogue;
+            this.topic = topic;
+            this.ledger = new Ledger(topic, 0);
+        }
+
+        void tierMore() {
+            ledger.write(RECORDS);
+            topic.awaitTiered(0);
+        }
+
+        Map<Path, byte[]> readObjects() throws IOException {
+            Map<Path, byte[]> objects = new HashMap<>();
+            try (Stream<Path> files =
+                    Files.list(topic.cluster().remoteTier().resolve(topic.name() + "-" + topic.id() + "/0"))) {
+                for (Path file : files.toList()) {
+                    objects.put(file, Files.readAllBytes(file));
+                }
+            }
+            return objects;
+        }
+
+        void expireAllBut(int records) {
+            kept = liveRows().stream()
+                    .filter(row -> row.endOffset() >= ledger.size() - records)
+                    .toList();
+            setLimit();
+            awaitKeptRows();
+        }
+
+        /** Sets the limit to exactly the size of the kept segments and the local log. */
+        private void setLimit() {
+            Broker leader = topic.leader(0);
+            String active = String.format(
+                    Locale.ROOT,
+                    "%s/%020d.log",
+                    topic.partition(0),
+                    topic.offsets(0).localStart());
+            long bytes = leader.data().resolve(active).toFile().length()
+                    + kept.stream().mapToLong(SegmentRecord::sizeInBytes).sum();
+            topic.configure("retention.bytes", String.valueOf(bytes));
+        }
+
+        void assertOnlyExpiredRowsGo() {
+            awaitKeptRows();
+            assertThat(check().lines()).singleElement().asString().startsWith("no findings");
+            setLimit();
+            long start = kept.get(0).startOffset();
+            ledger.verify(start, "read_uncommitted");
+            assertThat(topic.offsets(0).start()).isEqualTo(start);
+            assertThat(topic.remoteSegments(0)).hasSameSizeAs(kept);
+        }
+
+        private void awaitKeptRows() {
+            TwoBrokers.eventually(
+                    "the deletion of the expired rows",
+                    () -> assertThat(liveRows())
+                            .map(SegmentRecord::segmentId)
+                            .isEqualTo(
+                                    kept.stream().map(SegmentRecord::segmentId).toList()));
+        }
+
+        /** Runs the command that the repair advises, and leaves out its notes about the broker's settings. */
+        String check() {
+            return runAsOwner(catalogue, topic.cluster(), "check --no-probe --topic " + topic.name())
+                    .output()
+                    .replaceAll("note: .*: broker 1: .*\n", "");
+        }
+
+        private List<SegmentRecord> liveRows() {
+            return catalogue.records(topic.cluster().clusterId(), topic.id(), 0).stream()
+                    .filter(row -> row.state().live())
+                    .sorted(Comparator.comparingLong(SegmentRecord::startOffset))
+                    .toList();
+        }
+
+        @Override
+        public void close() {
+            ledger.close();
+        }
+    }
+}
