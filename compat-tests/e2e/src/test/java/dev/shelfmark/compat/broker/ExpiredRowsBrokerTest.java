@@ -46,10 +46,11 @@ final class ExpiredRowsBrokerTest {
             List<Limited> topics = List.of(withObjects, without);
             Broker broker = cluster.broker(1);
             topics.forEach(Limited::tierMore);
+            // Kafka has one path for the rows of the log's first epoch, which it counts, and one for earlier epochs.
+            cluster.restart(broker);
+            topics.forEach(Limited::tierMore);
             Map<Path, byte[]> objects = withObjects.readObjects();
             RecoveryBrokerTest.copy(catalogue.server(), JdbcCatalogue.DATABASE, "backup");
-            // The restart puts the backup's rows into an epoch that the log no longer has once they have expired.
-            cluster.restart(broker);
             topics.forEach(Limited::tierMore);
             withObjects.expireAllBut(RECORDS * 3 / 2);
             without.expireAllBut(RECORDS / 2);
@@ -139,11 +140,13 @@ final class ExpiredRowsBrokerTest {
         void assertOnlyExpiredRowsGo() {
             awaitKeptRows();
             assertThat(check().lines()).singleElement().asString().startsWith("no findings");
-            setLimit();
             long start = kept.get(0).startOffset();
             ledger.verify(start, "read_uncommitted");
             assertThat(topic.offsets(0).start()).isEqualTo(start);
             assertThat(topic.remoteSegments(0)).hasSameSizeAs(kept);
+
+            // A limit works exactly again.
+            expireAllBut(RECORDS / 4);
         }
 
         private void awaitKeptRows() {

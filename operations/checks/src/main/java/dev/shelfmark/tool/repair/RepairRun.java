@@ -214,7 +214,7 @@ final class RepairRun implements AutoCloseable {
         if (isComplete) {
             printHints();
             session.print(totals());
-        } else if (executor != null) {
+        } else if (executor != null && executor.changes() > 0) {
             session.print("stopped after " + Formats.count(executor.changes(), "change")
                     + ". These changes are kept, and you can run the same command again to continue");
         }

@@ -89,6 +89,22 @@ final class PlainRepairTest extends TieredCluster {
         assertThat(advice.substring(0, advice.indexOf("--retire"))).containsIgnoringWhitespaces("belong together");
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void aCopysUploadIsNotAddedBesideARowThatItsBucketLacks(Paused paused) {
+        live.subList(0, 2).forEach(this::upload);
+        SegmentRecord ofCopy = upload(segment(200, 349));
+        makeTheRepairPause(paused);
+
+        repair(" --yes --trust-bucket" + LOSE).exits(1);
+
+        assertThat(state(ofCopy)).isNull();
+        assertThat(live).map(this::state).containsOnly(COPY_SEGMENT_FINISHED);
+
+        repair(" --yes --retire orders").exits(0);
+        assertThat(state(ofCopy)).as("once the operator has decided").isEqualTo(COPY_SEGMENT_FINISHED);
+    }
+
     /** No rule proposes this today, so the commands cannot show that the policy would stop a new one. */
     @ParameterizedTest
     @EnumSource

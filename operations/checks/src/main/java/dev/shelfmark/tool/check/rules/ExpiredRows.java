@@ -23,8 +23,8 @@ public final class ExpiredRows {
     private static final Set<Safeguard> PROTECTION_OF_RETENTION =
             Set.of(Safeguard.RETENTION_PROTECTION, Safeguard.RETENTION, Safeguard.THREAD_NAMES);
 
-    private static final String HOW_TO_SEE = "The rows are gone when 'shelfmark check --topic TOPIC' has no findings,"
-            + " and no longer notes that segments are due for deletion";
+    private static final String HOW_TO_SEE = "The rows are gone when 'shelfmark check --topic TOPIC', with the brokers,"
+            + " no longer notes that segments are due for deletion, and has no findings other than SAFEGUARD_OFF";
 
     private ExpiredRows() {}
 

@@ -32,7 +32,7 @@ public final class StaleOffsets {
     public static String leaveTieringOff(String topic) {
         return "leave tiering off for " + topic + " until its old segments are given up, or the records on disk would"
                 + " be lost. First " + ClusterIdentity.CHECK_FIRST + ". Then run 'shelfmark repair --yes --topic "
-                + topic + " --retire " + topic + " --age 0s'";
+                + topic + " --retire " + topic + " --age 0s', with --trust-bucket if the objects are gone";
     }
 
     /** Whether a partition has stale offsets, provided that its topic's tiering is off. */
