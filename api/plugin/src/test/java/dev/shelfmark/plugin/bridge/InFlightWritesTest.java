@@ -12,7 +12,7 @@ import dev.shelfmark.store.cluster.ClusterState;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** What a broker acknowledges after a failover has set the cluster's revision back. */
+/** What a broker acknowledges while writes are under way, also after a failover has set the cluster's revision back. */
 final class InFlightWritesTest {
 
     private final InFlightWrites writes = new InFlightWrites(Ticker.SYSTEM);
@@ -20,6 +20,27 @@ final class InFlightWritesTest {
     private Acknowledgement poll(ClusterState state, long revision, String obstacle) {
         writes.onPoll(new ClusterSnapshot(state, "", revision, true, Duration.ofDays(1), System.nanoTime()));
         return writes.acknowledgement(obstacle);
+    }
+
+    @Test
+    void aDrainWaitsForEveryWriteOfEveryEarlierRevision() {
+        poll(IMPORTING, 1, "");
+        Permit first = writes.begin().orElseThrow();
+        Permit second = writes.begin().orElseThrow();
+        poll(IMPORTING, 2, "");
+        Permit third = writes.begin().orElseThrow();
+
+        assertThat(poll(DRAINING_TO_READY, 3, ""))
+                .isEqualTo(new Acknowledgement(IMPORTING, 1, "3 writes that are under way"));
+        assertThat(writes.begin()).isEmpty();
+        writes.end(second);
+        assertThat(writes.acknowledgement(""))
+                .isEqualTo(new Acknowledgement(IMPORTING, 1, "2 writes that are under way"));
+        writes.end(third);
+        assertThat(writes.acknowledgement(""))
+                .isEqualTo(new Acknowledgement(IMPORTING, 1, "1 write that is under way"));
+        writes.end(first);
+        assertThat(writes.acknowledgement("")).isEqualTo(new Acknowledgement(DRAINING_TO_READY, 3, ""));
     }
 
     @Test
