@@ -11,6 +11,7 @@ import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -163,6 +164,31 @@ class PartitionIndexTest {
 
         assertThat(index.nextWithTxnIndex(0, 110, SegmentRecord::segmentId)).contains(id(0));
         assertThat(index.lookup(0, 110, SegmentRecord::segmentId)).contains(id(0));
+    }
+
+    /** Each upload is merged by itself, so that some belong before a chunk's boundary and some after it. */
+    @Test
+    void segmentsWithOneStartOffsetStayInOrderAcrossChunks() {
+        List<SegmentRecord> uploads = new ArrayList<>();
+        for (int number = 1; number <= 3 * SegmentChunk.MAX_SIZE; number++) {
+            uploads.add(finished(number, 10, 110, number, Map.of(0, 10L)));
+        }
+        Collections.shuffle(uploads, new Random(1));
+        IndexEditor editor = new IndexEditor();
+        List<SegmentRecord> plain = new ArrayList<>();
+
+        for (SegmentRecord upload : uploads) {
+            editor.put(upload);
+            plain.add(upload);
+            plain.sort(ORDER);
+            PartitionIndex index = editor.index(new PartitionSummary(
+                    uploads.size(), "t", plain.size(), 100, PartitionDeletion.NONE, new TreeMap<>()));
+
+            List<SegmentRecord> listed = new ArrayList<>();
+            index.list(segment -> segment).forEachRemaining(listed::add);
+            assertThat(listed).isEqualTo(plain);
+            assertThat(index.lookup(0, 50, segment -> segment)).contains(plain.get(0));
+        }
     }
 
     /** Many ids differ only in one half, and half of them are negative numbers. */
