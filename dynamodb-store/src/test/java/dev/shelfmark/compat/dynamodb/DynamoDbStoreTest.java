@@ -4,6 +4,7 @@ import dev.shelfmark.compat.StoreSuite;
 import dev.shelfmark.compat.store.ClosingContract;
 import dev.shelfmark.compat.store.ClustersContract;
 import dev.shelfmark.compat.store.CommittingContract;
+import dev.shelfmark.compat.store.ConditionalWritesContract;
 import dev.shelfmark.compat.store.CostsContract;
 import dev.shelfmark.compat.store.FaultsContract;
 import dev.shelfmark.compat.store.FidelityContract;
@@ -56,6 +57,9 @@ final class DynamoDbStoreTest extends StoreSuite {
 
     @Nested
     final class UnderFaults extends FaultsContract {}
+
+    @Nested
+    final class ConditionalWrites extends ConditionalWritesContract {}
 
     @Nested
     final class History extends HistoryContract {}

@@ -4,6 +4,7 @@ import dev.shelfmark.compat.StoreSuite;
 import dev.shelfmark.compat.store.ClosingContract;
 import dev.shelfmark.compat.store.ClustersContract;
 import dev.shelfmark.compat.store.CommittingContract;
+import dev.shelfmark.compat.store.ConditionalWritesContract;
 import dev.shelfmark.compat.store.CostsContract;
 import dev.shelfmark.compat.store.FaultsContract;
 import dev.shelfmark.compat.store.FidelityContract;
@@ -16,6 +17,7 @@ import dev.shelfmark.compat.store.ReadingContract;
 import dev.shelfmark.compat.store.RefusalsContract;
 import dev.shelfmark.compat.store.RemovalContract;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -54,6 +56,10 @@ final class PostgresStoreTest extends StoreSuite {
 
     @Nested
     final class UnderFaults extends FaultsContract {}
+
+    @Nested
+    @Tag("integration")
+    final class ConditionalWrites extends ConditionalWritesContract {}
 
     @Nested
     final class Refusals extends RefusalsContract {}

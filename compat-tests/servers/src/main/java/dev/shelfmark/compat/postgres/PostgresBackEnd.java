@@ -96,8 +96,17 @@ public final class PostgresBackEnd implements StoreBackEnd {
 
         @Override
         public FaultyStore openFaulty(StoreListener listener) {
+            return openFaultyAs(PostgresDatabase.BROKER, listener);
+        }
+
+        @Override
+        public FaultyStore openFaultyAsOwner() {
+            return openFaultyAs(PostgresDatabase.OWNER, StoreListener.NONE);
+        }
+
+        private FaultyStore openFaultyAs(String role, StoreListener listener) {
             FaultProxy proxy = proxy();
-            Map<String, String> settings = settings(PostgresDatabase.BROKER);
+            Map<String, String> settings = settings(role);
             settings.put("jdbc.url", database.url(proxy.host(), proxy.port()));
             settings.put("jdbc.pool.max.size", "4");
             settings.put("jdbc.pool.wait.timeout.ms", "2000");

@@ -26,6 +26,11 @@ public interface StoreHarness extends AutoCloseable {
      */
     FaultyStore openFaulty(StoreListener listener);
 
+    /** Like {@link #openFaulty}, but with the owner's privileges. Override it if that store has only a broker's. */
+    default FaultyStore openFaultyAsOwner() {
+        return openFaulty(StoreListener.NONE);
+    }
+
     /** The longest time that any call of an {@link #openFaulty} store can take. */
     Duration callLimit();
 
