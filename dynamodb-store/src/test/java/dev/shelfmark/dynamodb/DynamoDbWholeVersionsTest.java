@@ -17,6 +17,7 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -273,6 +274,29 @@ final class DynamoDbWholeVersionsTest {
         assertThat(summary.liveSegments()).isZero();
         assertThat(summary.highestOffsets()).isEqualTo(Map.of(4, 49L));
         assertThat(loaded).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void theChangesMatchTheirSummaryWhicheverRequestACommitPrecedes(int request) {
+        PartitionKey key = started();
+        commit(key, Commits.commit(1, 1, Map.of(4, 49L), FINISHED));
+        AtomicLong requests = new AtomicLong();
+        CatalogueStore reader = dynamoDb.store(StoreListener.NONE, new ExecutionInterceptor() {
+            @Override
+            public void beforeExecution(Context.BeforeExecution context, ExecutionAttributes attributes) {
+                if (requests.incrementAndGet() == request) {
+                    commit(key, Commits.commit(2, 0, Map.of(4, PartitionSummary.WITHDRAWN), DELETED));
+                }
+            }
+        });
+        List<SegmentRecord> changes = new ArrayList<>();
+
+        PartitionSummary summary = reader.read(key, new Selection.ChangedSince(1), changes::add);
+
+        assertThat(summary.version()).isEqualTo(3);
+        assertThat(summary.storedOffsets()).isEqualTo(Map.of(4, PartitionSummary.WITHDRAWN));
+        assertThat(changes).endsWith(DELETED);
     }
 
     @Test

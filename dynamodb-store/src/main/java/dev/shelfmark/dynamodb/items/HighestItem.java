@@ -79,14 +79,6 @@ public final class HighestItem {
         return sortKey.startsWith(ItemKeys.HIGHEST_AT_PREFIX) ? Write.put(item) : Write.update(item);
     }
 
-    /**
-     * Combines an epoch's known offset with a value that was read later. Returns the later value if it is
-     * {@link PartitionSummary#WITHDRAWN}, and otherwise the higher of the two.
-     */
-    public static long afterChange(long known, long changed) {
-        return changed == PartitionSummary.WITHDRAWN ? changed : Math.max(known, changed);
-    }
-
     /** Merges an item's offsets into {@code highest}, keeping the higher value for each epoch. */
     public static void mergeInto(NavigableMap<Integer, Long> highest, Item item) {
         item.attributes().forEach((name, value) -> {

@@ -1,17 +1,12 @@
 package dev.shelfmark.dynamodb.partition;
 
-import dev.shelfmark.dynamodb.items.HighestItem;
 import dev.shelfmark.dynamodb.items.Item;
 import dev.shelfmark.dynamodb.items.ItemKeys;
 import dev.shelfmark.dynamodb.items.SegmentItem;
 import dev.shelfmark.dynamodb.items.SummaryItem;
 import dev.shelfmark.store.SegmentRecord;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 
@@ -28,8 +23,8 @@ final class CommitVisibility {
     private final SummaryItem summary;
     private final Consumer<SegmentRecord> segments;
 
-    /** The items with highest offsets from all commits, by sort key. An item found twice keeps its later values. */
-    private final Map<String, Item> highestItems = new HashMap<>();
+    /** From all commits that the query covers. */
+    private final HighestOffsets highest = new HighestOffsets();
 
     // What the index has shown of the last commit. These are sets rather than counts, because an item that moves up in
     // the index during the query may be found twice.
@@ -61,7 +56,7 @@ final class CommitVisibility {
             }
             segments.accept(segment);
         } else {
-            highestItems.put(item.sortKey(), item);
+            highest.add(item);
             if (item.sortKey().equals(ItemKeys.REMOVED)) {
                 removedAt = version;
             }
@@ -75,10 +70,8 @@ final class CommitVisibility {
         return summary.version();
     }
 
-    NavigableMap<Integer, Long> raised() {
-        NavigableMap<Integer, Long> raised = new TreeMap<>();
-        highestItems.values().forEach(item -> HighestItem.mergeInto(raised, item));
-        return raised;
+    HighestOffsets highest() {
+        return highest;
     }
 
     /**

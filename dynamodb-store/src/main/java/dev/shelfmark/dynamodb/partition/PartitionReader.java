@@ -21,9 +21,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -105,16 +103,20 @@ public final class PartitionReader {
         long since = Math.min(version, summary.from());
         Set<UUID> staleSegments = new HashSet<>();
         Consumer<SegmentRecord> noted = trackingDeleted(summary.deleted(), staleSegments, segments);
-        return followChanges(
-                summary,
-                since,
-                new TreeMap<>(),
-                segment -> {
-                    if (segment.version() > version) {
-                        noted.accept(segment);
-                    }
-                },
-                staleSegments);
+        Consumer<SegmentRecord> newer = segment -> {
+            if (segment.version() > version) {
+                noted.accept(segment);
+            }
+        };
+        PartitionSummary changed = followChanges(summary, since, new HighestOffsets(), newer, staleSegments);
+        if (changed.storedOffsets().isEmpty()) {
+            return changed;
+        }
+        // An item that has not changed may hold a higher offset for one of these epochs, so we need all items.
+        SummaryAndHighest all = readSummaryAndHighest();
+        return all.fullyVisible() && all.summary().version() == changed.version()
+                ? all.toSummary()
+                : followChanges(summary, since, all.highest(), newer, staleSegments);
     }
 
     private PartitionSummary readAll(Consumer<SegmentRecord> segments) {
@@ -122,7 +124,7 @@ public final class PartitionReader {
         if (start.summary().version() == 0) {
             // Return any highest offsets even without a summary, so that the caller can tell a lost summary from a new
             // partition.
-            return start.summary().toSummary(start.highest());
+            return start.toSummary();
         }
         Set<UUID> staleSegments = new HashSet<>();
         Consumer<SegmentRecord> noted = trackingDeleted(start.summary().deleted(), staleSegments, segments);
@@ -136,7 +138,7 @@ public final class PartitionReader {
             pauseBeforeNext(reads);
             SummaryAndHighest seen = readSummaryAndHighest();
             if (seen.fullyVisible()) {
-                return seen.summary().toSummary(seen.highest());
+                return seen.toSummary();
             }
         }
         throw stillBeingApplied();
@@ -149,20 +151,19 @@ public final class PartitionReader {
     private PartitionSummary fullyVisibleSummary() {
         SummaryAndHighest seen = readSummaryAndHighest();
         if (seen.summary().version() == 0) {
-            return seen.summary().toSummary(seen.highest());
+            return seen.toSummary();
         }
         for (int reads = 1; reads <= MAX_READS; reads++) {
             CommitVisibility changes =
                     readChanges(seen.summary(), seen.summary().from(), unused -> {});
             if (isFullyVisible(changes)) {
-                NavigableMap<Integer, Long> highest = seen.highest();
-                changes.raised().forEach((epoch, offset) -> highest.merge(epoch, offset, HighestItem::afterChange));
-                return seen.summary().toSummary(highest);
+                seen.highest().addAll(changes.highest());
+                return seen.toSummary();
             }
             pauseBeforeNext(reads);
             SummaryAndHighest next = readSummaryAndHighest();
             if (seen.fullyVisible() && next.summary().version() > seen.summary().version()) {
-                return seen.summary().toSummary(seen.highest());
+                return seen.toSummary();
             }
             seen = next;
         }
@@ -192,7 +193,7 @@ public final class PartitionReader {
     private PartitionSummary followChanges(
             SummaryItem start,
             long since,
-            NavigableMap<Integer, Long> highest,
+            HighestOffsets highest,
             Consumer<SegmentRecord> segments,
             Set<UUID> staleSegments) {
         SummaryItem summary = start;
@@ -202,7 +203,7 @@ public final class PartitionReader {
                 summary = readSummary();
             }
             CommitVisibility changes = readChanges(summary, since, segments);
-            changes.raised().forEach((epoch, offset) -> highest.merge(epoch, offset, HighestItem::afterChange));
+            highest.addAll(changes.highest());
             if (isFullyVisible(changes)) {
                 Set<UUID> gone = changes.unseenDeletions();
                 boolean ofStart = changes.version() == start.version();
@@ -210,7 +211,7 @@ public final class PartitionReader {
                         || (ofStart ? gone.stream().anyMatch(staleSegments::contains) : !gone.isEmpty())) {
                     throw removedMeanwhile();
                 }
-                return summary.toSummary(highest);
+                return summary.toSummary(highest.byEpoch());
             }
         }
         throw stillBeingApplied();
@@ -223,7 +224,7 @@ public final class PartitionReader {
             pauseBeforeNext(reads);
             SummaryAndHighest start = readSummaryAndHighest();
             if (start.summary().version() == 0) {
-                return start.summary().toSummary(start.highest());
+                return start.toSummary();
             }
             List<SegmentRecord> selected = select.apply(start.summary()).stream()
                     .map(SegmentItem::parse)
@@ -232,10 +233,9 @@ public final class PartitionReader {
             CommitVisibility changes =
                     readChanges(start.summary(), start.summary().from(), committed::add);
             if (isFullyVisible(changes) && reflects(selection, selected, committed, changes.unseenDeletions())) {
-                changes.raised()
-                        .forEach((epoch, offset) -> start.highest().merge(epoch, offset, HighestItem::afterChange));
+                start.highest().addAll(changes.highest());
                 selected.forEach(segments);
-                return start.summary().toSummary(start.highest());
+                return start.toSummary();
             }
         }
         throw stillBeingApplied();
@@ -327,14 +327,18 @@ public final class PartitionReader {
      * A summary and all highest offsets. Although they come from one query, they may belong to different versions.
      *
      * @param summary the summary; {@link SummaryItem#NEW} if there is none
-     * @param highest the highest offsets by epoch, in a mutable map
+     * @param highest the highest offsets, to which later queries may add
      * @param fullyVisible whether the highest offsets are those at the summary's version
      */
-    private record SummaryAndHighest(SummaryItem summary, NavigableMap<Integer, Long> highest, boolean fullyVisible) {}
+    private record SummaryAndHighest(SummaryItem summary, HighestOffsets highest, boolean fullyVisible) {
+        PartitionSummary toSummary() {
+            return summary.toSummary(highest.byEpoch());
+        }
+    }
 
     private SummaryAndHighest readSummaryAndHighest() {
         SummaryItem summary = SummaryItem.NEW;
-        NavigableMap<Integer, Long> highest = new TreeMap<>();
+        HighestOffsets highest = new HighestOffsets();
         int ofLastCommit = 0;
         boolean later = false;
         // The summary sorts first.
@@ -346,7 +350,7 @@ public final class PartitionReader {
                 if (version > summary.from()) {
                     ofLastCommit++;
                 }
-                HighestItem.mergeInto(highest, item);
+                highest.add(item);
             } else if (item.sortKey().equals(ItemKeys.SUMMARY)) {
                 summary = known.withoutVisibleExtent(key, SummaryItem.parse(item));
             }

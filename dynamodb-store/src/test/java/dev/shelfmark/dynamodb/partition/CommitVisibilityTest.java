@@ -19,7 +19,7 @@ final class CommitVisibilityTest {
         changes.add(offsetOfEpochFour(ItemKeys.highest(0), 1, 49));
         changes.add(offsetOfEpochFour(ItemKeys.highest(0), 2, WITHDRAWN));
 
-        assertThat(changes.raised()).isEqualTo(Map.of(4, WITHDRAWN));
+        assertThat(changes.highest().byEpoch()).isEqualTo(Map.of(4, WITHDRAWN));
     }
 
     @Test
@@ -27,7 +27,7 @@ final class CommitVisibilityTest {
         changes.add(offsetOfEpochFour(ItemKeys.highestAt(1), 1, 99));
         changes.add(offsetOfEpochFour(ItemKeys.highest(0), 2, 49));
 
-        assertThat(changes.raised()).isEqualTo(Map.of(4, 99L));
+        assertThat(changes.highest().byEpoch()).isEqualTo(Map.of(4, 99L));
     }
 
     private static Item offsetOfEpochFour(String sortKey, long version, long offset) {

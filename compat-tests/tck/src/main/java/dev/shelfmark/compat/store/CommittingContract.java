@@ -16,12 +16,14 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StateChange;
 import dev.shelfmark.store.StoreException;
+import dev.shelfmark.store.StoreListener;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
@@ -81,6 +83,43 @@ public abstract class CommittingContract extends StoreContract {
         partition.apply(partition.next(withdrawn, Segments.finished(0, 9)));
 
         assertThat(partition.all()).hasSize(1);
+    }
+
+    @ParameterizedTest(name = "earlier offset: {0}")
+    @ValueSource(longs = {PartitionSummary.WITHDRAWN, 4})
+    @DisplayName("Highest offsets that a full commit has raised stay when a neighbouring epoch is raised")
+    void neighbourOfFullCommit(long earlier) {
+        partition.apply(partition.next(distantEpochs(earlier)));
+        partition.apply(partition.next(distantEpochs(9), Segments.finished(open().maxSegmentsPerCommit())));
+
+        assertChangesOnly(401, 19);
+    }
+
+    @Test
+    @DisplayName("Withdrawing one highest offset of a full commit does not bring back its outdated ones")
+    void partialWithdrawalAfterFullCommit() {
+        partition.apply(partition.next(distantEpochs(9), Segments.finished(open().maxSegmentsPerCommit())));
+        partition.apply(partition.next(Map.of(400, 19L)));
+
+        assertChangesOnly(0, PartitionSummary.WITHDRAWN);
+    }
+
+    /** Commits one highest offset. Each read uses a new store, because a store may take shortcuts after its first read. */
+    private void assertChangesOnly(int epoch, long offset) {
+        PartitionSummary before = partition.summary();
+        PartitionCommit commit = partition.next(Map.of(epoch, offset));
+        partition.apply(commit);
+        PartitionSummary expected = commit.summary().after(before);
+
+        for (Selection selection : ReadingContract.everySelection(UUID.randomUUID())) {
+            try (CatalogueStore fresh = harness().open(LONG_RETENTION, StoreListener.NONE)) {
+                assertThat(partition.through(fresh).read(selection).summary())
+                        .as("%s", selection)
+                        .isEqualTo(expected);
+            }
+        }
+        Snapshot changes = partition.read(new Selection.ChangedSince(before.version()));
+        assertThat(changes.summary().after(before)).as("after the changes").isEqualTo(expected);
     }
 
     /** Gives the same offset to epochs that lie so far apart that a store is unlikely to keep them together. */
