@@ -209,6 +209,20 @@ class CopiedClusterTest extends MigratingCluster {
         assertEveryCommandIsRefused(ORIGINAL);
     }
 
+    @Test
+    void afterARollbackAndThePluginsRemovalTheFirstAdviceIsToWait() {
+        rollback().exits(0);
+        shell.brokers.settings.replaceAll((id, withPlugin) -> KAFKAS_OWN_MANAGER);
+
+        assertThat(run("migrate --dry-run --output json").exits(1).values("cure"))
+                .singleElement()
+                .asString()
+                .containsSubsequence("after a rollback", "wait five minutes", "copy");
+
+        shell.now = Shell.NOW.plus(ClusterStatus.SILENCE);
+        run("migrate --dry-run").exits(0);
+    }
+
     /** Every further obstacle would come with advice, such as {@code --absent}, that is meant for a single cluster. */
     @ParameterizedTest
     @EnumSource(Pair.class)

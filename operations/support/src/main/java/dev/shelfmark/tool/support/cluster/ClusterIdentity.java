@@ -50,11 +50,11 @@ public record ClusterIdentity(CatalogueStore store, Brokers brokers) {
      * the operator has to decide which one to stop.
      */
     public static final String ADVICE_FOR_RUNNING_CLUSTERS =
-            "Two clusters may share this id and this database. Find out which of them is the copy, and stop its brokers or"
+            "If you have just removed the plugin after a rollback, or replaced or removed a broker, wait five minutes,"
+                    + " because a process counts for that long after it has stopped. Two clusters may share this id and"
+                    + " this database if the refusal lasts longer. Find out which of them is the copy, and stop its brokers or"
                     + " revoke their login. Give the copy a database of its own, both in its brokers' settings and in its"
-                    + " configuration file for this command (docs/guides/lifecycle.md#copy-a-cluster). This refusal ends five"
-                    + " minutes after the process has stopped, so if you have only replaced, removed or reconfigured a"
-                    + " broker, wait that long";
+                    + " configuration file for this command (docs/guides/lifecycle.md#copy-a-cluster)";
 
     /** Comes before any advice to give up rows or to trust a bucket, because a copy's view of the original looks like damage. */
     public static final String CHECK_FIRST =
