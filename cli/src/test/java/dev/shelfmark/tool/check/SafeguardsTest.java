@@ -254,6 +254,22 @@ final class SafeguardsTest extends TieredCluster {
         assertThat(record().revision()).isEqualTo(2);
     }
 
+    /** A client can make the brokers create the deleted topic again, with their default retention. */
+    @Test
+    void aRepairWarnsIfRetentionWillDeleteTheMarker() {
+        letBrokerPoll();
+        shell.brokers.truncate(2, 1);
+        shell.brokers.retentionMs = 604_800_000;
+
+        for (String options : List.of("", " --yes")) {
+            assertThat(repair(options).exits(0).err())
+                    .contains("warning: the cutover marker will not last", "retention.ms=604800000", "Set both to -1");
+        }
+        assertThat(CutoverMarker.count(
+                        shell.brokers, shell.brokers.metadataTopic().orElseThrow()))
+                .isEqualTo(3);
+    }
+
     @Test
     void aRepairWithoutTheRightsNamesTheCommand() {
         letBrokerPoll();

@@ -225,14 +225,8 @@ final class KafkaRules {
      * Returns an obstacle if the metadata topic deletes old records, which would eventually include the cutover marker.
      */
     static Optional<Obstacle> retention(TopicInfo settings) {
-        if (settings.retentionMs() < 0 && settings.retentionBytes() < 0) {
-            return Optional.empty();
-        }
-        return Optional.of(Obstacle.error(
-                Kind.TOPIC_RETENTION,
-                TOPIC + " deletes old records (retention.ms=" + settings.retentionMs() + ", retention.bytes="
-                        + settings.retentionBytes() + ")",
-                "Set both to -1 with kafka-configs.sh"));
+        return MetadataTopic.whyRecordsExpire(settings)
+                .map(why -> Obstacle.error(Kind.TOPIC_RETENTION, why, MetadataTopic.RETENTION_ADVICE));
     }
 
     /** Returns an obstacle if the metadata topic would reject the batches that a cutover or a rollback writes. */

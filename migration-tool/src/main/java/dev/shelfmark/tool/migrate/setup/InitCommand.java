@@ -206,6 +206,7 @@ public final class InitCommand extends ToolCommand {
                 askForSecondRun("Kafka's own manager may be using " + MetadataTopic.NAME);
                 return;
             }
+            CutoverMarker.expiryWarning(kafka).ifPresent(err()::warning);
         }
         try {
             CutoverMarker.putFirst(kafka, newTopic, target().clusters(), cluster);

@@ -183,6 +183,17 @@ class InitCommandTest {
         assertMarked(50);
     }
 
+    @Test
+    void aTopicWithRetentionIsMarkedWithAWarning() {
+        shell.brokers.createMetadataTopic(50, (short) 1);
+        shell.brokers.retentionMs = 604_800_000;
+        shell.brokers.settings.put(1, PLUGIN);
+
+        assertThat(shell.runConfigured(INIT).exits(0).err())
+                .contains("warning: the cutover marker will not last", "retention.ms=604800000");
+        assertMarked(50);
+    }
+
     /** The first run was a mistake, or the database is a copy from before a rollback. */
     @Test
     void aSecondRunLeavesATopicWithMetadataAlone() {

@@ -65,7 +65,12 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
 
     private void print(MarkerStatus status) {
         switch (status.kind()) {
-            case MISSING, UNREADABLE -> session.progress().warning(status.text());
+            case MISSING -> {
+                session.progress().warning(status.text());
+                CutoverMarker.expiryWarning(Objects.requireNonNull(session.brokers()))
+                        .ifPresent(session.progress()::warning);
+            }
+            case UNREADABLE -> session.progress().warning(status.text());
             case NOT_CONFIGURED -> session.progress().note(status.text());
             // Print nothing, because the advice to run 'init' would be wrong if the catalogue has yet to be recovered.
             case FINE, NEVER_WRITTEN -> {}

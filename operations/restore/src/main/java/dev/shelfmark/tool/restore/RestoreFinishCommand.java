@@ -139,7 +139,8 @@ public final class RestoreFinishCommand extends ToolCommand {
             if (status.kind() == MarkerStatus.Kind.NEVER_WRITTEN || (isMissing && !kafka.hasMetadataTopic())) {
                 createMarkedTopic(kafka, cluster);
             } else if (isMissing && !CutoverMarker.topicHasHistory(kafka)) {
-                // An earlier run was interrupted after it had created the topic.
+                // An earlier run was interrupted after it had created the topic, or the brokers have auto-created it.
+                CutoverMarker.expiryWarning(kafka).ifPresent(progress()::warning);
                 CutoverMarker.putFirst(kafka, Optional.empty(), target().clusters(), cluster);
                 report(CutoverMarker.WRITTEN);
             } else if (status.kind() != MarkerStatus.Kind.FINE) {

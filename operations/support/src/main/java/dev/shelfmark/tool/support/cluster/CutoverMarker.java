@@ -100,6 +100,16 @@ public final class CutoverMarker {
     }
 
     /**
+     * Returns a warning if the topic's retention would delete a marker, as it does if the brokers have auto-created the
+     * topic. A ready cluster should get its marker all the same, because it is unprotected without one.
+     */
+    public static Optional<String> expiryWarning(Brokers kafka) {
+        return kafka.metadataTopic()
+                .flatMap(topic -> MetadataTopic.whyRecordsExpire(topic.settings()))
+                .map(why -> "the cutover marker will not last, because " + why + ". " + MetadataTopic.RETENTION_ADVICE);
+    }
+
+    /**
      * Writes the marker of a cluster that has never used Kafka's own manager, as long as the cluster's record stays
      * the same.
      *

@@ -2,6 +2,7 @@ package dev.shelfmark.tool.support.kafka;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
@@ -23,6 +24,18 @@ public record MetadataTopic(Uuid id, List<Offsets> partitions, TopicInfo setting
 
     /** Kafka's default for {@link #PARTITIONS_SETTING}. */
     public static final int DEFAULT_PARTITIONS = 50;
+
+    /** Follows {@link #whyRecordsExpire}. */
+    public static final String RETENTION_ADVICE = "Set both to -1 with kafka-configs.sh";
+
+    /** Describes the retention with which the topic would lose metadata or the cutover marker; empty if it has none. */
+    public static Optional<String> whyRecordsExpire(TopicInfo settings) {
+        if (settings.retentionMs() < 0 && settings.retentionBytes() < 0) {
+            return Optional.empty();
+        }
+        return Optional.of("the topic " + NAME + " deletes old records (retention.ms=" + settings.retentionMs()
+                + ", retention.bytes=" + settings.retentionBytes() + ")");
+    }
 
     /** The partition in which Kafka keeps the events of a user partition. */
     public int partitionOf(TopicIdPartition partition) {
