@@ -52,7 +52,10 @@ class UpgradeSchemaCommandTest {
             assertThat(shell.runConfigured(command).exits(1).err())
                     .as(command)
                     .hasLineCount(1)
-                    .contains("0.7.0, which runs on broker 1", "first upgrade the brokers to Shelfmark 0.8.0");
+                    .contains(
+                            "0.7.0, which runs on broker 1",
+                            "roll back with that release",
+                            "versions.md#if-you-have-tried-070");
         }
 
         heartbeat(1, "0.7.0", Duration.ofMinutes(6));

@@ -13,7 +13,6 @@ import java.util.stream.Collectors;
  */
 public final class OldBrokers {
 
-    private static final String OLDEST_SUPPORTED = "0.8.0";
     private static final Pattern UNSUPPORTED_RELEASES = Pattern.compile("0\\.[1-7]\\..*");
 
     private OldBrokers() {}
@@ -29,8 +28,9 @@ public final class OldBrokers {
         if (!older.isEmpty()) {
             throw CommandException.refused(
                     "this release cannot work with Shelfmark " + older.get(0).version()
-                            + ", which runs on " + describe(older) + ": first upgrade the brokers to Shelfmark "
-                            + OLDEST_SUPPORTED + " (docs/guides/lifecycle.md#upgrade-the-plugin)");
+                            + ", which runs on " + describe(older)
+                            + ". It cannot be upgraded in place, so roll back with that release,"
+                            + " and then migrate into a new database or table (docs/reference/versions.md#if-you-have-tried-070)");
         }
     }
 
