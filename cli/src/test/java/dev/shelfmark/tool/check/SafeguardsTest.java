@@ -414,7 +414,7 @@ final class SafeguardsTest extends TieredCluster {
                         record().state() == ClusterState.BRIDGED
                                 ? BrokerHeartbeat.Mode.BRIDGE
                                 : BrokerHeartbeat.Mode.CATALOGUE,
-                        "0.8.0",
+                        "1.0",
                         record().state(),
                         record().revision(),
                         Duration.ofSeconds(30),

@@ -60,6 +60,10 @@ class UpgradeSchemaCommandTest {
 
         heartbeat(1, "0.7.0", Duration.ofMinutes(6));
         heartbeat(2, "0.8.0", Duration.ZERO);
+        assertThat(shell.runConfigured("state").exits(1).err())
+                .contains("0.8.0, which runs on broker 2", "First upgrade the brokers to Shelfmark 0.9.0");
+
+        heartbeat(2, "0.9.0", Duration.ZERO);
         heartbeat(3, "0.70.0", Duration.ZERO);
         shell.runConfigured("state").exits(0);
     }

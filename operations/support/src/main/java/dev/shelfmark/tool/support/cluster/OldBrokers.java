@@ -13,7 +13,9 @@ import java.util.stream.Collectors;
  */
 public final class OldBrokers {
 
-    private static final Pattern UNSUPPORTED_RELEASES = Pattern.compile("0\\.[1-7]\\..*");
+    private static final String OLDEST_SUPPORTED = "0.9.0";
+    private static final Pattern UNSUPPORTED_RELEASES = Pattern.compile("0\\.[1-8]\\..*");
+    private static final Pattern UNPUBLISHED_RELEASES = Pattern.compile("0\\.[1-7]\\..*");
 
     private OldBrokers() {}
 
@@ -26,12 +28,18 @@ public final class OldBrokers {
                 .filter(beat -> UNSUPPORTED_RELEASES.matcher(beat.version()).matches())
                 .toList();
         if (!older.isEmpty()) {
-            throw CommandException.refused(
-                    "this release cannot work with Shelfmark " + older.get(0).version()
-                            + ", which runs on " + describe(older)
-                            + ". It cannot be upgraded in place, so roll back with that release,"
-                            + " and then migrate into a new database or table (docs/reference/versions.md#if-you-have-tried-070)");
+            String version = older.get(0).version();
+            throw CommandException.refused("this release cannot work with Shelfmark " + version + ", which runs on "
+                    + describe(older) + ". " + adviceFor(version));
         }
+    }
+
+    private static String adviceFor(String version) {
+        return UNPUBLISHED_RELEASES.matcher(version).matches()
+                ? "It cannot be upgraded in place, so roll back with that release, and then migrate into a new database"
+                        + " or table (docs/reference/versions.md#if-you-have-tried-070)"
+                : "First upgrade the brokers to Shelfmark " + OLDEST_SUPPORTED
+                        + " (docs/guides/lifecycle.md#upgrade-the-plugin)";
     }
 
     private static String describe(List<BrokerHeartbeat> brokers) {
