@@ -52,8 +52,8 @@ public record ClusterIdentity(CatalogueStore store, Brokers brokers) {
     public static final String ADVICE_FOR_RUNNING_CLUSTERS =
             "If you have just removed the plugin after a rollback, or replaced or removed a broker, wait five minutes,"
                     + " because a process counts for that long after it has stopped. Two clusters may share this id and"
-                    + " this database if the refusal lasts longer. Find out which of them is the copy, and stop its brokers or"
-                    + " revoke their login. Give the copy a database of its own, both in its brokers' settings and in its"
+                    + " this database if the refusal lasts longer. Find out which of them is the copy, and stop its brokers."
+                    + " Give the copy a database and logins of its own, both in its brokers' settings and in its"
                     + " configuration file for this command (docs/guides/lifecycle.md#copy-a-cluster)";
 
     /** Comes before any advice to give up rows or to trust a bucket, because a copy's view of the original looks like damage. */
