@@ -378,7 +378,7 @@ final class RecoveryTest extends TieredCluster {
         SegmentRecord deleting = whole(in(DELETE_SEGMENT_STARTED, segment(300, 399)));
         SegmentRecord deleted = whole(in(DELETE_SEGMENT_FINISHED, segment(400, 499)));
 
-        repair(" --yes").exits(1);
+        repair(" --yes --retire orders").exits(0);
 
         assertThat(Stream.of(replaced, overlapping, onlyCopy, deleting, deleted).map(this::state))
                 .containsExactly(

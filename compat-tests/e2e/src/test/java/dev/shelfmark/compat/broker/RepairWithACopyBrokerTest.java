@@ -63,7 +63,7 @@ final class RepairWithACopyBrokerTest {
             assertThat(site.repair(site.copy, "").exits(1).output())
                     .containsIgnoringWhitespaces("belong together", "add --trust-bucket");
             assertThat(site.repair(site.copy, " --trust-bucket").exits(1).output())
-                    .containsIgnoringWhitespaces("the segment has expired", "repaired 0");
+                    .containsIgnoringWhitespaces("the segment has expired", "No row was changed");
             assertThat(site.rows()).isEqualTo(rows);
         });
     }

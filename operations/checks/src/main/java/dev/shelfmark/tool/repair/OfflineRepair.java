@@ -73,7 +73,8 @@ record OfflineRepair(
     }
 
     private ExitCode recoverAndResume(Brokers brokers) {
-        if (checker.state() == ClusterState.READY) {
+        boolean wasReady = checker.state() == ClusterState.READY;
+        if (wasReady) {
             requireTieringWouldResume(brokers);
         }
         List<QuarantinedPartition> unproved;
@@ -82,6 +83,9 @@ record OfflineRepair(
             awaitBrokers(recovery, brokers);
             requireNoWorkingCopy(recovery, brokers);
             Set<PartitionKey> leaderless = leaderlessPartitions();
+            if (!wasReady && !checker.topics().listed().isEmpty()) {
+                requireNoRowsToGiveUp(CheckScope.pausedExcept(leaderless));
+            }
             plan = repairRows(recovery, leaderless);
             recovery.writeBarrier();
             requireCoverage(brokers, leaderless);
@@ -112,18 +116,38 @@ record OfflineRepair(
     private void requireTieringWouldResume(Brokers brokers) {
         Set<PartitionKey> leaderless = leaderlessPartitions();
         CheckScope scope = CheckScope.pausedExcept(leaderless);
-        RepairPlan.Builder builder = new RepairPlan.Builder(policy);
-        RepairPlan plan = builder.build(checker.checkPartitions(scope, builder::add));
+        RepairPlan plan = planFor(scope);
         RepairPlan ofAllPartitions =
                 hasGapOutsideSelection(brokers, leaderless) ? plan.withLoss(FindingCause.GAP) : plan;
         Optional<String> why = reasonToStayPaused(ofAllPartitions, leaderless);
         if (why.isPresent()) {
-            try (RepairRun run = RepairRun.previewing(session, checker, policy)) {
-                run.showUnrepaired(scope);
-            }
+            showUnrepaired(scope);
             throw reason.toRefusal(
                     "The repair would have to pause tiered storage, and could not resume it afterwards: " + why.get()
                             + ". Nothing was changed. To pause tiered storage anyway, follow docs/guides/recovery.md");
+        }
+    }
+
+    /**
+     * If the bucket or the log lacks segments of the catalogue, it may be a copy's, whose own uploads must get no rows.
+     * Refusing before the first write costs nothing, because tiered storage could not resume in any case.
+     */
+    private void requireNoRowsToGiveUp(CheckScope scope) {
+        RepairPlan plan = planFor(scope);
+        if (plan.hasRowsToGiveUp()) {
+            showUnrepaired(scope);
+            throw staysPaused(plan.reasonToStayPaused(checker).orElseThrow() + ". No row was changed");
+        }
+    }
+
+    private RepairPlan planFor(CheckScope scope) {
+        RepairPlan.Builder builder = new RepairPlan.Builder(policy);
+        return builder.build(checker.checkPartitions(scope, builder::add));
+    }
+
+    private void showUnrepaired(CheckScope scope) {
+        try (RepairRun run = RepairRun.previewing(session, checker, policy)) {
+            run.showUnrepaired(scope);
         }
     }
 

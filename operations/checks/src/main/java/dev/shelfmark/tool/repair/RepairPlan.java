@@ -55,10 +55,15 @@ record RepairPlan(
                 && (losses.isEmpty() || policy.permits(Permission.ACCEPT_DATA_LOSS));
     }
 
+    /** Whether finished rows remain whose segments the bucket or the brokers' log lacks. */
+    boolean hasRowsToGiveUp() {
+        return losses.stream().anyMatch(cause -> cause.remedy() == Remedy.RETIRE);
+    }
+
     /** Explains why tiered storage must remain paused after the repair, or returns empty if it may resume. */
     Optional<String> reasonToStayPaused(ConsistencyChecker checker) {
         String omissions = String.join("; ", summary.warnings());
-        if (losses.stream().anyMatch(cause -> cause.remedy() == Remedy.RETIRE)) {
+        if (hasRowsToGiveUp()) {
             return Optional.of(
                     "consumers would get stuck at segments that they cannot read. First " + ClusterIdentity.CHECK_FIRST
                             + ". Then restore the missing objects, or add --retire to give up their records");

@@ -3,7 +3,6 @@ package dev.shelfmark.tool.repair;
 import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.finding.FindingCause.Remedy;
-import dev.shelfmark.tool.check.finding.FindingCause.Severity;
 import dev.shelfmark.tool.check.snapshot.CatalogueMode;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import java.util.HashSet;
@@ -48,15 +47,8 @@ record RepairPolicy(List<String> retirableTopics, Set<Permission> permissions) {
             // The store accepts no other changes to a partition until its unreadable rows are gone.
             return findings.stream().filter(this::rewrites).toList();
         }
-        // If the log or the bucket lacks segments of the catalogue, they may be a copy's, and so may the segments
-        // without
-        // a row. Those can wait, because the partition cannot resume before the operator has decided about the others.
-        boolean mayBeOfCopy = findings.stream()
-                .anyMatch(
-                        finding -> needsRetireOption(finding) && finding.cause().severity() == Severity.LOSS);
         return findings.stream()
                 .filter(finding -> finding.action() != null && repairs(finding, mode))
-                .filter(finding -> !(mayBeOfCopy && finding.addsRow()))
                 .toList();
     }
 

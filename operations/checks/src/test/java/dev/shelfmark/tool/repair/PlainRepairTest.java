@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Lists;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.check.TieredCluster;
 import dev.shelfmark.tool.check.finding.Finding;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -103,6 +105,17 @@ final class PlainRepairTest extends TieredCluster {
 
         repair(" --yes --retire orders").exits(0);
         assertThat(state(ofCopy)).as("once the operator has decided").isEqualTo(COPY_SEGMENT_FINISHED);
+    }
+
+    @Test
+    void aRecoveryThenAddsNoRowToOtherPartitionsEither() {
+        AuditFixture idle = AuditFixture.of(shell.store(), "idle", 0);
+        shell.topic(idle.key().topicId(), "idle", -1);
+        upload(idle, segment(0, 99));
+        makeTheRepairPause(Paused.THE_CLUSTER);
+
+        assertThat(repair(" --yes --trust-bucket").exits(1).err()).contains("1 x OUTDATED_ROWS", "No row was changed");
+        assertThat(idle.summary().version()).isZero();
     }
 
     /** No rule proposes this today, so the commands cannot show that the policy would stop a new one. */

@@ -131,11 +131,6 @@ public record Finding(
                 && !put.after().finished();
     }
 
-    /** Whether the action adds a segment of which the catalogue has no record at all. */
-    public boolean addsRow() {
-        return action instanceof PutRow put && put.before() == null;
-    }
-
     public boolean isQuarantine() {
         return cause == FindingCause.QUARANTINED;
     }
