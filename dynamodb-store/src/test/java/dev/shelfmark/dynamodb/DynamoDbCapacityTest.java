@@ -165,6 +165,12 @@ final class DynamoDbCapacityTest {
 
         assertThat(read(key, new Selection.SummaryOnly())).isEmpty();
         assertThat(meter.take()).as("summary with highest offsets").isEqualTo(new Cost(1, 1, 0));
+
+        SegmentRecord finished = Commits.segment(97, 9_600, SegmentState.COPY_SEGMENT_FINISHED, 98);
+        commit(key, Commits.commit(97, 97, Map.of(0, 9_699L), finished));
+        meter.take();
+        assertThat(read(key, new Selection.ChangedSince(97))).hasSize(1);
+        assertThat(meter.take()).as("summary, changes, highest offsets").isEqualTo(new Cost(3, 3, 0));
     }
 
     @Test
