@@ -106,7 +106,8 @@ public final class ChildProcess {
 
     /** Sends a signal, such as {@code STOP}. */
     public void signal(String signal) {
-        run(NO_LOG, List.of("kill", "-" + signal, Long.toString(pid())));
+        // Every shell has kill built in, whereas minimal systems lack the program.
+        run(NO_LOG, List.of("sh", "-c", "kill -s $0 $1", signal, Long.toString(pid())));
     }
 
     private boolean exited(Duration limit) {

@@ -39,6 +39,7 @@ public final class LocalPostgres extends PostgresServer {
 
     private LocalPostgres(Path programs, Path directory, boolean durable, boolean lasting) {
         super("127.0.0.1", Ports.free(), "postgres", UUID.randomUUID().toString());
+        requireSetprivForRoot();
         this.programs = programs;
         this.directory = directory;
         this.options = "-p " + port() + " -c unix_socket_directories='' -c max_connections=300 -c " + TIME_ZONE
@@ -53,6 +54,7 @@ public final class LocalPostgres extends PostgresServer {
             throw new UncheckedIOException("cannot write to " + directory, e);
         }
         guard = lasting ? null : ChildProcess.start("the guard of " + directory, script(GUARD), log(), false);
+        PostgresPrograms.requireRunnable(programs, log());
         run(
                 "initdb",
                 "--username=postgres",
@@ -62,6 +64,13 @@ public final class LocalPostgres extends PostgresServer {
                 "--no-locale",
                 "--no-sync");
         start();
+    }
+
+    private static void requireSetprivForRoot() {
+        if (Machine.ROOT && Machine.path().noneMatch(directory -> Files.isExecutable(directory.resolve("setpriv")))) {
+            throw new MissingPrerequisite("PostgreSQL refuses to run as root, and setpriv, which would start it as"
+                    + " another user, is missing. Run as an ordinary user, or on Linux install util-linux");
+        }
     }
 
     /** Starts a server that stops when this JVM exits. */
@@ -145,6 +154,8 @@ public final class LocalPostgres extends PostgresServer {
 
     private List<String> command(String program, String... arguments) {
         List<String> command = new ArrayList<>(Machine.ROOT ? AS_NOBODY : List.of());
+        // On a Mac, the server refuses to start unless the environment names a valid locale.
+        command.addAll(List.of("env", "LC_ALL=C"));
         command.addAll(List.of(programs.resolve(program).toString(), "--pgdata=" + data()));
         command.addAll(List.of(arguments));
         return command;

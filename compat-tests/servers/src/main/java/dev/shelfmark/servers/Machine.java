@@ -1,16 +1,19 @@
 package dev.shelfmark.servers;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -20,14 +23,12 @@ import java.util.stream.Stream;
  */
 public final class Machine {
 
-    /** The operating system, as packages of binaries name it. */
-    public static final String SYSTEM = System.getProperty("os.name").startsWith("Mac") ? "darwin" : "linux";
+    static final boolean ARM = List.of("aarch64", "arm64").contains(System.getProperty("os.arch"));
+    static final String USER = System.getProperty("user.name");
+    static final boolean ROOT = USER.equals("root");
 
-    public static final boolean ARM = List.of("aarch64", "arm64").contains(System.getProperty("os.arch"));
-    static final boolean ROOT = "root".equals(System.getProperty("user.name"));
-
-    private static final FileAttribute<?> READABLE =
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxr-xr-x"));
+    static final Set<PosixFilePermission> EXECUTABLE = PosixFilePermissions.fromString("rwxr-xr-x");
+    private static final Set<PosixFilePermission> READABLE = PosixFilePermissions.fromString("rw-r--r--");
 
     /** The version of the emulator of DynamoDB. */
     public static final String DYNOXIDE_VERSION = "1.2.1";
@@ -51,6 +52,29 @@ public final class Machine {
         }
     }
 
+    /**
+     * Returns the operating system, as packages of binaries name it.
+     *
+     * @throws IllegalStateException if the servers cannot run on it
+     */
+    static String system() {
+        String name = System.getProperty("os.name");
+        if (name.startsWith("Windows")) {
+            throw new IllegalStateException(
+                    "the servers for tests and demonstrations cannot run on " + name + " itself; use WSL");
+        }
+        return name.startsWith("Mac") ? "darwin" : name.toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns the directories of the PATH. */
+    static Stream<Path> path() {
+        // A file name that Java cannot encode, for example without a locale, does not count as a directory.
+        return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
+                .map(File::new)
+                .filter(File::isDirectory)
+                .map(File::toPath);
+    }
+
     /** Returns the user's own DynamoDB for the tests. */
     public static Optional<String> dynamoDbEndpoint() {
         return setting("compat.dynamodb.endpoint");
@@ -72,7 +96,7 @@ public final class Machine {
      * @throws IllegalStateException with the user's choices if npm fails
      */
     public static Path dynoxide() {
-        String platform = SYSTEM + (ARM ? "-arm64" : "-x64");
+        String platform = system() + (ARM ? "-arm64" : "-x64");
         String name = "@dynoxide/" + platform;
         try {
             return install(platform + "-" + DYNOXIDE_VERSION, npm(name + "@" + DYNOXIDE_VERSION))
@@ -135,25 +159,60 @@ public final class Machine {
      * @throws RuntimeException if the installer fails; the next call tries again
      */
     public static Path install(String name, Installer installer) {
-        Path cache = cache();
-        Path directory = cache.resolve(name);
-        if (!Files.isDirectory(directory)) {
-            try {
-                Files.createDirectories(cache);
-                Path fresh = Files.createTempDirectory(cache, "installing-", READABLE);
+        try {
+            Path cache = cache();
+            Path directory = cache.resolve(name);
+            if (!Files.isDirectory(directory)) {
+                Path fresh = Files.createTempDirectory(cache, "installing-");
                 installer.install(fresh);
+                letEverybodyRead(fresh);
                 move(fresh, directory);
-            } catch (IOException e) {
-                throw new UncheckedIOException("cannot install " + directory, e);
             }
+            return directory;
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot install " + name + ": " + e, e);
         }
-        return directory;
     }
 
     /** Avoids root's home: root runs {@code initdb} as another user, who must be able to read the directory. */
-    private static Path cache() {
+    private static Path cache() throws IOException {
         String own = setting("xdg.cache.home").orElse(System.getProperty("user.home") + "/.cache");
-        return Path.of(ROOT ? "/var/cache" : own, "shelfmark");
+        Path usual = Path.of(ROOT ? "/var/cache" : own, "shelfmark").toAbsolutePath();
+        Path cache = canWrite(usual) ? Files.createDirectories(usual) : temporaryCache();
+        if (ROOT) {
+            Files.setPosixFilePermissions(cache, EXECUTABLE);
+        }
+        return cache;
+    }
+
+    /** Returns whether this user can write to a directory, or else create it. */
+    private static boolean canWrite(Path directory) {
+        if (Files.exists(directory)) {
+            return Files.isDirectory(directory) && Files.isWritable(directory);
+        }
+        Path parent = directory.getParent();
+        return parent != null && canWrite(parent);
+    }
+
+    /** For an account without a home. We run the programs in the cache, so nobody else may have prepared it. */
+    private static Path temporaryCache() throws IOException {
+        Path cache = Path.of(System.getProperty("java.io.tmpdir"), "shelfmark-cache-" + USER);
+        Files.createDirectories(cache, PosixFilePermissions.asFileAttribute(EXECUTABLE));
+        String owner = Files.getOwner(cache, LinkOption.NOFOLLOW_LINKS).getName();
+        if (!owner.equals(USER)) {
+            throw new IOException(cache + " belongs to " + owner + "; set XDG_CACHE_HOME to a directory of your own");
+        }
+        return cache;
+    }
+
+    /** Overrides the umask, which would otherwise lock out the user as whom root runs PostgreSQL. */
+    private static void letEverybodyRead(Path directory) throws IOException {
+        try (Stream<Path> tree = Files.walk(directory)) {
+            for (Path path : tree.filter(each -> !Files.isSymbolicLink(each)).toList()) {
+                boolean executable = Files.getPosixFilePermissions(path).contains(PosixFilePermission.OWNER_EXECUTE);
+                Files.setPosixFilePermissions(path, executable ? EXECUTABLE : READABLE);
+            }
+        }
     }
 
     /** Moves atomically, since another build may be installing the same program. */

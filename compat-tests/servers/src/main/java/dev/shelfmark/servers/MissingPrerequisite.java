@@ -6,4 +6,8 @@ public final class MissingPrerequisite extends RuntimeException {
     public MissingPrerequisite(String message) {
         super(message);
     }
+
+    MissingPrerequisite(String message, Throwable cause) {
+        super(message, cause);
+    }
 }

@@ -30,8 +30,7 @@ final class LocalPostgresTest {
 
     @Test
     void theServerBinariesFromMavenWork() {
-        System.setProperty(
-                PostgresPrograms.DIRECTORY, PostgresPrograms.unpacked().toString());
+        System.setProperty(PostgresPrograms.DIRECTORY, PostgresPrograms.FROM_MAVEN);
         try (LocalPostgres server = LocalPostgres.startTemporary()) {
             assertThat(server.number("postgres", "show server_version")).isEqualTo(18.4);
         } finally {
