@@ -45,7 +45,8 @@ class CompletionCommandTest {
 
     private List<String> complete(String line) throws IOException {
         Process bash = new ProcessBuilder("bash", "-c", PRESS_TAB, "bash", script.toString(), line)
-                .redirectErrorStream(true)
+                // Bash warns there if the user's locale is not installed.
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         return new String(bash.getInputStream().readAllBytes(), UTF_8).lines().toList();
     }

@@ -225,6 +225,7 @@ final class WrongSetUpsTest {
         Files.setOwner(machine, kafka);
         Files.setOwner(Files.writeString(machine.resolve("meta.properties"), "node.id=1"), kafka);
         Path jar = Files.copy(directory.resolve("jdbc/plugin.jar"), machine.resolve("plugin.jar"));
+        Files.setPosixFilePermissions(jar, PosixFilePermissions.fromString("rw-r--r--"));
         Path password = Files.copy(directory.resolve("shelfmark_broker.password"), machine.resolve("password"));
         SetUp setUp = new SetUp();
         setUp.broker.putAll(

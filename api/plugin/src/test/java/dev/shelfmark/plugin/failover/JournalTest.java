@@ -218,15 +218,16 @@ class JournalTest {
         assertThat(start().uploads(ORDERS)).hasSize(4);
     }
 
-    private void fillTheDisk() throws IOException {
+    /** Nobody can append to a directory, not even root, but a rewrite replaces the link. */
+    private void letAppendsFail() throws IOException {
         Files.delete(file());
-        Files.createSymbolicLink(file(), Path.of("/dev/full"));
+        Files.createSymbolicLink(file(), directory);
     }
 
     @Test
-    void aFullDiskKeepsEntriesInMemoryUntilARetrySucceeds() throws IOException {
+    void aFailedWriteKeepsEntriesInMemoryUntilARetrySucceeds() throws IOException {
         Journal journal = start();
-        fillTheDisk();
+        letAppendsFail();
         Path obstacle = Files.createDirectories(directory.resolve(JournalFile.NAME + ".tmp/in the way"));
 
         journal.append(ORDERS, upload(10));
@@ -246,7 +247,7 @@ class JournalTest {
     @Test
     void aJournalThatHasFailedIsWrittenAtShutdownAndTakesNothingAfterwards() throws IOException {
         Journal journal = start();
-        fillTheDisk();
+        letAppendsFail();
         journal.append(ORDERS, upload(10));
         thread.pace = Pace.WHEN_AWAITED;
 

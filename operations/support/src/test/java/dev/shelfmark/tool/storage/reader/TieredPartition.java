@@ -28,6 +28,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.EndTransactionMarker;
+import org.apache.kafka.common.record.internal.FileRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Time;
@@ -35,11 +36,12 @@ import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.util.KafkaScheduler;
 import org.apache.kafka.storage.internals.checkpoint.LeaderEpochCheckpointFile;
 import org.apache.kafka.storage.internals.epoch.LeaderEpochFileCache;
-import org.apache.kafka.storage.internals.log.LogConfig;
+import org.apache.kafka.storage.internals.log.LazyIndex;
 import org.apache.kafka.storage.internals.log.LogDirFailureChannel;
 import org.apache.kafka.storage.internals.log.LogSegment;
 import org.apache.kafka.storage.internals.log.ProducerStateManager;
 import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
+import org.apache.kafka.storage.internals.log.TransactionIndex;
 
 /**
  * Partition 0 of the topic {@code orders}, with its rows and its objects. Kafka's own classes write the indexes and the
@@ -189,8 +191,8 @@ final class TieredPartition {
         if (segment.txnIndex().file().exists()) {
             Files.move(segment.txnIndex().file().toPath(), object(row, "TRANSACTION"));
         }
-        producers.updateMapEndOffset(end);
-        Files.move(producers.takeSnapshot(false).orElseThrow().toPath(), object(row, "PRODUCER_SNAPSHOT"));
+        ProducerStateManager.writeSnapshot(
+                object(row, "PRODUCER_SNAPSHOT").toFile(), producers.activeProducers(), false);
         StringBuilder checkpoint = new StringBuilder("0\n" + epochs.size() + "\n");
         epochs.forEach((number, start) -> checkpoint.append(number + " " + start + "\n"));
         Files.writeString(object(row, "LEADER_EPOCH"), checkpoint);
@@ -203,8 +205,7 @@ final class TieredPartition {
     private static LogSegment recover(
             File local, long baseOffset, Map<Long, MemoryRecords> batches, ProducerStateManager producers)
             throws IOException {
-        LogConfig config = new LogConfig(Map.of("index.interval.bytes", 100, "segment.index.bytes", 4_096));
-        LogSegment segment = LogSegment.open(local, baseOffset, config, Time.SYSTEM, 0, false);
+        LogSegment segment = emptySegment(local, baseOffset);
         for (MemoryRecords batch : batches.values()) {
             segment.log().append(batch);
         }
@@ -214,6 +215,24 @@ final class TieredPartition {
                 new KafkaScheduler(1));
         assertThat(segment.recover(producers, epochs)).as("truncated bytes").isZero();
         return segment;
+    }
+
+    /**
+     * Chooses the names of the files itself. Kafka would write the offset in the Arabic digits of the tests' locale, and
+     * Java cannot encode such a name on a system without a locale.
+     */
+    private static LogSegment emptySegment(File local, long baseOffset) throws IOException {
+        int maxIndexBytes = 4_096;
+        int indexIntervalBytes = 100;
+        return new LogSegment(
+                FileRecords.open(new File(local, baseOffset + ".log")),
+                LazyIndex.forOffset(new File(local, baseOffset + ".index"), baseOffset, maxIndexBytes),
+                LazyIndex.forTime(new File(local, baseOffset + ".timeindex"), baseOffset, maxIndexBytes),
+                new TransactionIndex(baseOffset, new File(local, baseOffset + ".txnindex")),
+                baseOffset,
+                indexIntervalBytes,
+                0,
+                Time.SYSTEM);
     }
 
     /** Returns the file of an object: {@code log}, or the name of an index type. */
