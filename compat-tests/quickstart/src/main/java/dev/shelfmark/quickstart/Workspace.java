@@ -1,6 +1,7 @@
 package dev.shelfmark.quickstart;
 
 import dev.shelfmark.compat.broker.FileTrees;
+import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.servers.MissingPrerequisite;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,8 +12,6 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The directory of a user's quickstart, locked by one run at a time. Closing it or exiting the JVM stops every process
@@ -105,11 +104,12 @@ final class Workspace implements AutoCloseable {
     }
 
     private void remove() {
-        List<ProcessHandle> running = processes();
-        running.forEach(ProcessHandle::destroyForcibly);
-        CompletableFuture<?> ended = CompletableFuture.allOf(
-                running.stream().map(ProcessHandle::onExit).toArray(CompletableFuture<?>[]::new));
-        ended.orTimeout(GRACE.toSeconds(), TimeUnit.SECONDS).join();
+        processes().forEach(ProcessHandle::destroyForcibly);
+        // Not onExit(), which waits until a process is reaped. The first process of a container may never reap orphans.
+        Deadline.in(GRACE).await(() -> processes().isEmpty());
+        if (!processes().isEmpty()) {
+            throw new IllegalStateException("the processes " + processes() + " survive SIGKILL");
+        }
         FileTrees.delete(directory);
     }
 
