@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.plugin.bridge.SwitchableProvider;
 import dev.shelfmark.plugin.bridge.TopicProbe;
-import dev.shelfmark.plugin.config.PluginEnvironment;
 import dev.shelfmark.plugin.metrics.LedPartitionsMXBean;
 import dev.shelfmark.plugin.metrics.RlmmMetrics;
 import dev.shelfmark.retry.Ticker;
@@ -48,7 +47,7 @@ final class PluginMetricsTest {
 
     @AutoClose
     private final CatalogueRemoteLogMetadataManager broker =
-            Plugins.probing(() -> TopicProbe.Result.STARTABLE, new PluginEnvironment() {
+            Plugins.probing(() -> TopicProbe.Result.STARTABLE, new DirectReads() {
                 /** Time passes only when the test's own thread looks at the clock. */
                 @Override
                 public Ticker ticker() {

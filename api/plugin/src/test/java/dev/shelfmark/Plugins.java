@@ -15,7 +15,7 @@ public final class Plugins {
 
     /** Creates a plugin whose probes of the metadata topic have these results. */
     public static CatalogueRemoteLogMetadataManager probing(Supplier<TopicProbe.Result> results) {
-        return new CatalogueRemoteLogMetadataManager((settings, loader) -> results.get(), PluginEnvironment.SYSTEM);
+        return probing(results, new DirectReads());
     }
 
     /** Returns the current metrics, with names such as {@code calls-total[lookup]}. */

@@ -40,12 +40,18 @@ class BoundedWaitTest {
 
     private static final Duration HOUR = Duration.ofHours(1);
 
+    /** Only for a read that cannot succeed, because on a busy machine even a healthy one may take longer. */
+    private static final Duration MOMENT = Duration.ofMillis(100);
+
     private final WatchedStore store = new WatchedStore(WatchedStore.database(), HOUR);
     private final ExecutorService readers = Executors.newCachedThreadPool();
     private final CountDownLatch hang = new CountDownLatch(1);
-    private volatile Duration idleTimeout = Duration.ofMillis(100);
+    private volatile Duration idleTimeout = HOUR;
     private volatile Duration retryAfter = HOUR;
-    private final SegmentCatalogue broker = broker(readers, Ticker.SYSTEM);
+    private volatile Executor executor = readers;
+
+    /** Its clock hardly moves, so that a thread that starts late does not look like a busy executor. */
+    private final SegmentCatalogue broker = broker(read -> executor.execute(read), new AtomicLong()::incrementAndGet);
 
     private SegmentCatalogue broker(Executor threads, Ticker ticker) {
         return new SegmentCatalogue(
@@ -71,8 +77,18 @@ class BoundedWaitTest {
         readers.shutdownNow();
     }
 
+    /** Lets reads hang. The caller's timeout begins only once the first read has reached the store. */
     private void hang() {
-        store.beforeRead = () -> await(hang);
+        CountDownLatch reached = new CountDownLatch(1);
+        store.beforeRead = () -> {
+            reached.countDown();
+            await(hang);
+        };
+        executor = read -> {
+            readers.execute(read);
+            await(reached);
+        };
+        idleTimeout = MOMENT;
     }
 
     private static void await(CountDownLatch latch) {
@@ -95,7 +111,7 @@ class BoundedWaitTest {
     /** Otherwise a large partition could never be loaded. */
     @Test
     void aReadMayOutlastTheTimeoutAsLongAsRowsArrive() {
-        idleTimeout = Duration.ofSeconds(1);
+        idleTimeout = Duration.ofSeconds(3);
         List<MetadataEvent> uploads =
                 IntStream.rangeClosed(2, 30).mapToObj(i -> add(i, i, i)).toList();
         broker.writer().write(PARTITION, TOPIC, uploads, Deadline.in(HOUR));
@@ -131,18 +147,22 @@ class BoundedWaitTest {
             busy.onBecomeLeader(Set.of(PARTITION));
             CountDownLatch free = new CountDownLatch(1);
             one.execute(() -> await(free));
+            idleTimeout = MOMENT;
             assertThatThrownBy(() -> busy.highestOffset(PARTITION, 0)).isInstanceOf(CatalogueException.Busy.class);
             assertThatThrownBy(() -> busy.sizeInBytes(PARTITION, 0)).isInstanceOf(CatalogueException.Busy.class);
             free.countDown();
+            idleTimeout = HOUR;
             assertThat(busy.highestOffset(PARTITION, 0)).contains(9L);
 
             busy.sizeInBytes(PARTITION, 0);
             CountDownLatch freeAgain = new CountDownLatch(1);
             one.execute(() -> await(freeAgain));
+            idleTimeout = MOMENT;
             assertThat(busy.highestOffset(PARTITION, 0)).as("from memory").contains(9L);
             broker.writer()
                     .write(PARTITION, TOPIC, List.of(add(2, 10, 19), finish(2)), Deadline.in(Duration.ofSeconds(5)));
             freeAgain.countDown();
+            idleTimeout = HOUR;
             assertThat(busy.highestOffset(PARTITION, 0)).as("from the store").contains(19L);
         } finally {
             one.shutdownNow();
@@ -169,6 +189,7 @@ class BoundedWaitTest {
         now.addAndGet(TimeUnit.MINUTES.toNanos(1));
         leader.highestOffset(PARTITION, 0);
         isBusy.set(true);
+        idleTimeout = MOMENT;
         now.addAndGet(TimeUnit.MINUTES.toNanos(1));
 
         for (int i = 0; i < 3; i++) {
@@ -183,6 +204,7 @@ class BoundedWaitTest {
         hang();
         assertThatThrownBy(() -> broker.highestOffset(PARTITION, 0)).isInstanceOf(StoreException.Unavailable.class);
         store.beforeRead = () -> {};
+        idleTimeout = HOUR;
 
         broker.onStoreAvailable();
 

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.CatalogueRemoteLogMetadataManager;
+import dev.shelfmark.Plugins;
 import dev.shelfmark.plugin.bridge.SwitchableProvider;
+import dev.shelfmark.plugin.bridge.TopicProbe;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import java.time.Duration;
@@ -31,7 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class DurationSettingsTest {
 
     @AutoClose
-    private final CatalogueRemoteLogMetadataManager broker = new CatalogueRemoteLogMetadataManager();
+    private final CatalogueRemoteLogMetadataManager broker = Plugins.probing(() -> TopicProbe.Result.STARTABLE);
 
     private static List<String> durations() {
         return RlmmConfig.configDef().configKeys().values().stream()

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.CatalogueRemoteLogMetadataManager;
+import dev.shelfmark.DirectReads;
 import dev.shelfmark.Plugins;
 import dev.shelfmark.plugin.config.PluginEnvironment;
 import dev.shelfmark.plugin.config.StateDirectory;
@@ -62,7 +63,7 @@ class BackgroundWorkTest {
 
     @AutoClose
     private final CatalogueRemoteLogMetadataManager broker =
-            Plugins.probing(() -> TopicProbe.Result.STARTABLE, new PluginEnvironment() {
+            Plugins.probing(() -> TopicProbe.Result.STARTABLE, new DirectReads() {
                 @Override
                 public StateDirectory stateDirectory(Path path, Path logDirectory) {
                     return new HangingDirectory(

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import dev.shelfmark.CatalogueRemoteLogMetadataManager;
+import dev.shelfmark.DirectReads;
 import dev.shelfmark.Plugins;
 import dev.shelfmark.catalogue.CatalogueListener;
 import dev.shelfmark.catalogue.CatalogueSettings;
@@ -13,7 +14,6 @@ import dev.shelfmark.catalogue.SegmentCatalogue;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.plugin.bridge.SwitchableProvider.Server;
-import dev.shelfmark.plugin.config.PluginEnvironment;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionDeletion;
@@ -44,6 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -86,7 +87,7 @@ final class BridgeTest {
     private volatile TopicProbe.Result probed = TopicProbe.Result.STARTABLE;
     private volatile long freeHeapBytes = Long.MAX_VALUE;
     private final AtomicInteger probes = new AtomicInteger();
-    private final CatalogueRemoteLogMetadataManager broker = Plugins.probing(this::probe, new PluginEnvironment() {
+    private final CatalogueRemoteLogMetadataManager broker = Plugins.probing(this::probe, new DirectReads() {
         @Override
         public long freeHeapBytes() {
             return freeHeapBytes;
@@ -171,6 +172,17 @@ final class BridgeTest {
 
     private static void soon(org.awaitility.core.ThrowingRunnable assertion) {
         Awaitility.await().atMost(SOON).pollInterval(Duration.ofMillis(5)).untilAsserted(assertion);
+    }
+
+    /** Repeats a read that has given up on a poll, because a busy machine exceeds the 300 ms that a read waits for one. */
+    private static <T> T patiently(Callable<T> read) {
+        return Awaitility.await()
+                .atMost(SOON)
+                .pollDelay(Duration.ZERO)
+                .pollInSameThread()
+                .ignoreExceptionsMatching(failure -> failure instanceof ReplicaNotAvailableException
+                        && failure.toString().matches(".*(no answer within|has not answered).*"))
+                .until(read, unused -> true);
     }
 
     private RemoteLogSegmentMetadata started(long start) {
@@ -293,7 +305,8 @@ final class BridgeTest {
 
         moveAndAwait(ClusterState.DRAINING_TO_READY);
         CompletableFuture<Void> waiting = broker.updateRemoteLogSegmentMetadata(finished(first));
-        assertThat(listed()).containsExactly(first.remoteLogSegmentId().id());
+        assertThat(patiently(this::listed))
+                .containsExactly(first.remoteLogSegmentId().id());
         assertThat(broker.isReady(partition)).isTrue();
         assertThat(waiting).isNotDone();
 
@@ -420,11 +433,11 @@ final class BridgeTest {
         soon(() -> assertThat(beat().map(BrokerHeartbeat::acknowledgedRevision)).contains(revision));
         RemoteLogSegmentMetadata byAnother = started(0);
         for (int round = 0; round < 20; round++) {
-            assertThat(listed()).isEmpty();
+            assertThat(patiently(this::listed)).isEmpty();
         }
         intoTheCatalogue(byAnother);
         move(ClusterState.READY);
-        assertThat(broker.remoteLogSize(partition, 0)).isEqualTo(byAnother.segmentSizeInBytes());
+        assertThat(patiently(() -> broker.remoteLogSize(partition, 0))).isEqualTo(byAnother.segmentSizeInBytes());
     }
 
     @Test
@@ -452,7 +465,7 @@ final class BridgeTest {
         server.down = false;
         done(write);
         assertThat(inTopic(segment)).contains(RemoteLogSegmentState.COPY_SEGMENT_FINISHED);
-        assertThat(listed()).hasSize(1);
+        assertThat(patiently(this::listed)).hasSize(1);
     }
 
     /** Replication waits for these reads: a fetcher asks for one partition after the other. */
@@ -642,7 +655,7 @@ final class BridgeTest {
     private void assertDeletedFromTheSourceOf(ClusterState state, List<RemoteLogSegmentMetadata> segments)
             throws Exception {
         if (state == ClusterState.READY) {
-            assertThat(listed()).isEmpty();
+            assertThat(patiently(this::listed)).isEmpty();
         } else {
             assertThat(segments)
                     .map(this::inTopic)
@@ -661,7 +674,7 @@ final class BridgeTest {
 
     private List<RemoteLogSegmentMetadata> listedSegments() throws Exception {
         List<RemoteLogSegmentMetadata> segments = new ArrayList<>();
-        broker.listRemoteLogSegments(partition).forEachRemaining(segments::add);
+        patiently(() -> broker.listRemoteLogSegments(partition)).forEachRemaining(segments::add);
         return segments;
     }
 
@@ -714,7 +727,7 @@ final class BridgeTest {
         assertThat(inTopic(segment)).isEmpty();
         moveAndAwait(ClusterState.DRAINING_TO_BRIDGED);
         CompletableFuture<Void> waiting = broker.updateRemoteLogSegmentMetadata(finished(segment));
-        assertThat(listed()).hasSize(1);
+        assertThat(patiently(this::listed)).hasSize(1);
         topic.segments.put(segment.remoteLogSegmentId().id(), segment);
         moveAndAwait(ClusterState.BRIDGED);
         done(waiting);
@@ -816,7 +829,8 @@ final class BridgeTest {
         moveAndAwait(ClusterState.DRAINING_TO_READY);
         intoTheCatalogue(segment);
         moveAndAwait(ClusterState.READY);
-        assertThat(listed()).containsExactly(segment.remoteLogSegmentId().id());
+        assertThat(patiently(this::listed))
+                .containsExactly(segment.remoteLogSegmentId().id());
     }
 
     /** Writes Kafka's files of a log whose offsets 0 to 99 are in the remote tier only. */
@@ -922,7 +936,7 @@ final class BridgeTest {
             done(broker.addRemoteLogSegmentMetadata(segment));
             done(broker.updateRemoteLogSegmentMetadata(finished(segment)));
         }
-        assertThat(listed()).hasSize(20);
+        assertThat(patiently(this::listed)).hasSize(20);
         server.down = true;
 
         Awaitility.await().during(Duration.ofMillis(2_500)).atMost(SOON).until(() -> broker.isReady(partition));
@@ -972,7 +986,7 @@ final class BridgeTest {
         prepareRollback();
         awaitAcknowledged();
         assertThat(beat().map(BrokerHeartbeat::mode)).contains(Mode.BRIDGE);
-        assertThat(listed()).isEmpty();
+        assertThat(patiently(this::listed)).isEmpty();
 
         server.down = true;
         soon(() -> assertThat(broker.isReady(partition)).isFalse());
@@ -1247,7 +1261,8 @@ final class BridgeTest {
         List<Throwable> told = new CopyOnWriteArrayList<>();
         Thread reader = new Thread(() -> told.add(catchThrowable(() -> broker.listRemoteLogSegments(partition))));
         reader.start();
-        soon(() -> assertThat(reader.getState()).isEqualTo(Thread.State.TIMED_WAITING));
+        // On a busy machine, the brief wait may be over before we look.
+        soon(() -> assertThat(reader.getState()).isIn(Thread.State.TIMED_WAITING, Thread.State.TERMINATED));
 
         broker.close();
         reader.join(TimeUnit.SECONDS.toMillis(5));

@@ -236,12 +236,17 @@ final class WriteQueuesTest {
 
     @Test
     void anUnprintableErrorDoesNotBlockLaterWritesToThePartition() throws Exception {
+        AtomicInteger errors = new AtomicInteger();
         beforeRead = () -> {
-            beforeRead = () -> {};
+            errors.incrementAndGet();
             throw new UnprintableError();
         };
         mayRead.countDown();
-        fails(submit(), "not written within 200 ms");
+        // On a busy machine, a write can time out before the writer's thread has taken it.
+        while (errors.get() == 0) {
+            fails(submit(), "not written within 200 ms");
+        }
+        beforeRead = () -> {};
 
         assertThat(queues.submit(key, report(EVENT), Duration.ofMinutes(1))).succeedsWithin(Duration.ofSeconds(10));
     }

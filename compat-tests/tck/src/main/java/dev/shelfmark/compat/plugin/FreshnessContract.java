@@ -32,6 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 @DisplayName("Freshness: the plugin reads from the store only what may have changed")
 public abstract class FreshnessContract extends PluginContract {
 
+    private static final String FOLLOWER_THREAD = "kafka-rlm-follower-thread-pool-0";
+
     private static final CountingListener.Cost NOTHING = new CountingListener.Cost(0, 0);
     private static final Map<String, String> PATIENT = Map.of("cache.leader.max.staleness.ms", "60000");
 
@@ -181,13 +183,14 @@ public abstract class FreshnessContract extends PluginContract {
         List<TopicIdPartition> followed = new ArrayList<>(List.of(orders));
         Stream.generate(PluginContract::anotherPartition).limit(9).forEach(followed::add);
         int rounds = 17;
-        CountingListener.Cost cost = counted.costOf(() -> {
+        Callable<CountingListener.Cost> polls = () -> counted.costOf(() -> {
             for (int round = 0; round < rounds; round++) {
                 for (TopicIdPartition partition : followed) {
-                    assertThat(poll(follower, partition).isPresent()).isEqualTo(partition.equals(orders));
+                    assertThat(highestOffset(follower, partition).isPresent()).isEqualTo(partition.equals(orders));
                 }
             }
         });
+        CountingListener.Cost cost = onThread(FOLLOWER_THREAD, polls);
         assertThat(cost.requests()).isLessThan(rounds * followed.size() / 3);
 
         copy(leader, started(orders, 10, 19));
@@ -207,13 +210,16 @@ public abstract class FreshnessContract extends PluginContract {
     /** Asks as Kafka's follower task does after 20 leader changes. */
     private static Optional<Long> poll(CatalogueRemoteLogMetadataManager follower, TopicIdPartition partition)
             throws Exception {
-        return onThread("kafka-rlm-follower-thread-pool-0", () -> {
-            Optional<Long> highest = Optional.empty();
-            for (int epoch = 20; epoch >= 0 && highest.isEmpty(); epoch--) {
-                highest = follower.highestOffsetForEpoch(partition, epoch);
-            }
-            return highest;
-        });
+        return onThread(FOLLOWER_THREAD, () -> highestOffset(follower, partition));
+    }
+
+    private static Optional<Long> highestOffset(CatalogueRemoteLogMetadataManager follower, TopicIdPartition partition)
+            throws Exception {
+        Optional<Long> highest = Optional.empty();
+        for (int epoch = 20; epoch >= 0 && highest.isEmpty(); epoch--) {
+            highest = follower.highestOffsetForEpoch(partition, epoch);
+        }
+        return highest;
     }
 
     /** Creates partitions that the manager leads and has listed once. */
@@ -254,6 +260,7 @@ public abstract class FreshnessContract extends PluginContract {
         Awaitility.await()
                 .atMost(SLACK)
                 .pollInterval(Duration.ofMillis(20))
+                .pollInSameThread()
                 .until(() -> stale.remoteLogSegmentMetadata(orders, 0, 25).isPresent());
         assertThat(stale.remoteLogSegmentMetadata(orders, 0, 25)).contains(copied);
     }

@@ -296,6 +296,7 @@ public abstract class ReportsContract extends PluginContract {
         assertThat(broker(3).highestOffsetForEpoch(orders, 0)).isEmpty();
         Awaitility.await()
                 .atMost(SLACK)
+                .pollInSameThread()
                 .until(() -> cached.highestOffsetForEpoch(orders, 0).isEmpty());
 
         copy(leader, started(orders, 30, 39));

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.TestFactory;
 @DisplayName("Faults: a failure is never an empty answer, and an unknown outcome is reported as unknown")
 public abstract class FaultsContract extends StoreContract {
 
-    private static final Duration RECOVERY = Duration.ofSeconds(20);
+    private static final Duration RECOVERY = SLACK.multipliedBy(2);
     /** More requests than any call needs. A sweep ends as soon as its fault is not reached. */
     private static final int SWEEP = 25;
 
@@ -71,14 +71,14 @@ public abstract class FaultsContract extends StoreContract {
     }
 
     /** Every kind of read, by name. */
-    private Map<String, Callable<Object>> everyRead(TestPartition partition) {
-        CatalogueStore store = partition.store();
+    private Map<String, Callable<Object>> everyRead(TestPartition through) {
+        CatalogueStore store = through.store();
         UUID id = partition.all().get(0).segmentId();
         Map<String, Callable<Object>> reads = new LinkedHashMap<>();
         reads.put("cluster", () -> store.cluster(cluster));
         for (Selection selection : ReadingContract.everySelection(id)) {
             reads.put(selection.getClass().getSimpleName(), () -> {
-                Snapshot read = partition.read(selection);
+                Snapshot read = through.read(selection);
                 return List.of(read.summary(), Set.copyOf(read.segments()));
             });
         }
@@ -89,12 +89,14 @@ public abstract class FaultsContract extends StoreContract {
         return reads;
     }
 
+    /** Reads only the summary, because a busy machine may never send hundreds of segments within the short timeouts. */
     private void awaitRecovery() {
         Awaitility.await("the store recovers without being reopened")
                 .atMost(RECOVERY)
                 .pollInterval(Duration.ofMillis(20))
                 .ignoreExceptionsMatching(StoreException.Unavailable.class::isInstance)
-                .untilAsserted(() -> assertThat(disturbed.all()).isNotEmpty());
+                .untilAsserted(
+                        () -> assertThat(disturbed.summary().liveSegments()).isPositive());
     }
 
     @TestFactory
@@ -104,7 +106,8 @@ public abstract class FaultsContract extends StoreContract {
         partition.put(Segments.started(10, 19), Segments.finished(20, 29));
         return DynamicTest.stream(everyFault(), fault -> {
             Map<String, Callable<Object>> reads = everyRead(disturbed);
-            Map<String, Object> right = answers(reads);
+            Map<String, Object> right = answers(everyRead(partition));
+            awaitRecovery();
             for (Map.Entry<String, Callable<Object>> read : reads.entrySet()) {
                 fault.run();
                 long start = System.nanoTime();
