@@ -68,6 +68,8 @@
     <downloads.phase>none</downloads.phase>
     <tests.jars.phase>none</tests.jars.phase>
     <tests.npm.phase>none</tests.npm.phase>
+    <!-- The profile "archives" collects the modules' archives in one directory. -->
+    <archives.directory>${project.build.directory}</archives.directory>
     <!-- When jars and directories are made. The profile "one-test" moves that before the tests. -->
     <before.packaging.phase>prepare-package</before.packaging.phase>
     <packaging.phase>package</packaging.phase>
@@ -707,6 +709,7 @@
                 <descriptors>
                   <descriptor>src/assembly/archive.xml</descriptor>
                 </descriptors>
+                <outputDirectory>${archives.directory}</outputDirectory>
               </configuration>
             </execution>
           </executions>
@@ -1008,6 +1011,15 @@
       <properties>
         <enforcer.skip>true</enforcer.skip>
         <maven.test.skip>true</maven.test.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The README's way to the archives of the plugins and the command. Unlike bin/release, it needs no other program. -->
+      <id>archives</id>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+        <downloads.phase>${packaging.phase}</downloads.phase>
+        <archives.directory>${maven.multiModuleProjectDirectory}/target/archives</archives.directory>
       </properties>
     </profile>
     <profile>

@@ -48,8 +48,8 @@ build() { # FILE ...
   command -v mvn >/dev/null 2>&1 ||
     fail "Shelfmark is not built yet and Maven (mvn) is not on the PATH; install Maven 3.8 or newer"
   local free log begun
-  free=$(df -Pk "$root" | awk 'NR == 2 { print $4 }')
-  [ "$free" -ge "$build_needs_kib" ] ||
+  free=$(df -Pk "$root" | sed -nE 's/.* ([0-9]+) +[0-9]+% .*/\1/p')
+  [ -z "$free" ] || [ "$free" -ge "$build_needs_kib" ] ||
     fail "only $((free / 1024)) MiB are free on the disk of $root; building needs $((build_needs_kib / 1024)) MiB"
   log=$(mktemp)
   begun=$SECONDS

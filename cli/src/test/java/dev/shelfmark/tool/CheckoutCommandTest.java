@@ -58,7 +58,7 @@ final class CheckoutCommandTest {
             Files.createDirectories(root.resolve(module));
         }
         Files.createFile(root.resolve("pom.xml"));
-        for (String script : List.of("shelfmark", "checkout.sh")) {
+        for (String script : List.of("shelfmark", "release", "checkout.sh")) {
             Files.copy(Path.of("..", "bin", script), root.resolve("bin").resolve(script));
         }
     }
@@ -68,13 +68,16 @@ final class CheckoutCommandTest {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
     }
 
-    private Ended runWithPath(String path, String... arguments) throws IOException, InterruptedException {
+    private Ended runScript(String script, String path, String... arguments) throws IOException, InterruptedException {
         Path output = directory.resolve("output");
-        List<String> command =
-                new ArrayList<>(List.of("bash", root.resolve("bin/shelfmark").toString()));
+        List<String> command = new ArrayList<>(List.of("bash", script));
         command.addAll(List.of(arguments));
-        ProcessBuilder builder =
-                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .directory(root.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile());
+        // With this, cd prints the directory that it has found.
+        builder.environment().put("CDPATH", ".");
         builder.environment().put("PATH", path);
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         Process process = builder.start();
@@ -87,7 +90,7 @@ final class CheckoutCommandTest {
     }
 
     private Ended run(String... arguments) throws IOException, InterruptedException {
-        return runWithPath(commands + ":" + System.getenv("PATH"), arguments);
+        return runScript("bin/shelfmark", commands + ":" + System.getenv("PATH"), arguments);
     }
 
     private static Path onPath(String command) {
@@ -140,11 +143,25 @@ final class CheckoutCommandTest {
     }
 
     @Test
+    void theReleaseNamesAllThatItLacksBeforeItBuilds() throws Exception {
+        Files.createSymbolicLink(commands.resolve("dirname"), onPath("dirname"));
+        command("mvn", BUILDS);
+        command("tar", "echo bsdtar 3.5.3");
+        command("sed", "echo 'sed: illegal option -- -' >&2; exit 1");
+
+        Ended ended = runScript("bin/release", commands.toString(), "--verify");
+
+        assertThat(ended.code()).isEqualTo(2);
+        assertThat(ended.output()).contains("GNU tar, GNU sed", "unzip, git", "mvn package -Parchives -pl cli -am");
+        assertThat(root.resolve("builds")).doesNotExist();
+    }
+
+    @Test
     void missingMavenIsReportedWithWhatToInstall() throws Exception {
         for (String command : List.of("bash", "dirname", "basename", "sed", "head", "find")) {
             command(command, "exec '%s' \"$@\"".formatted(onPath(command)));
         }
-        assertThat(runWithPath(commands.toString(), "state"))
+        assertThat(runScript("bin/shelfmark", commands.toString(), "state"))
                 .isEqualTo(
                         new Ended(
                                 2,
