@@ -37,6 +37,36 @@ jobs:
           name: test-logs-${{ matrix.part }}-${{ matrix.java }}
           path: '**/target/surefire-reports/'
 
+  # The README promises that a JDK and Maven are enough, so install nothing else here.
+  bare-system:
+    if: github.event_name == 'push' || github.event_name == 'pull_request'
+    runs-on: ubuntu-24.04
+    container: debian:12
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        user: [root, newcomer]
+    env:
+      ACCOUNT: ${{ matrix.user }}
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends openjdk-17-jdk-headless maven
+      # Without Git, this downloads the files without their history.
+      - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
+      - run: useradd --create-home newcomer && chown -R "$ACCOUNT" .
+      - name: Run the README's commands without the runner's variables, and with a strict umask
+        run: |
+          env -i /usr/sbin/runuser -u "$ACCOUNT" -- /usr/bin/env PATH=/usr/bin:/bin bash -exc '
+            umask 077
+            bin/quickstart
+            mvn -B -ntp package -Parchives -pl cli -am
+            mvn -B -ntp verify'
+      - if: failure()
+        uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+        with:
+          name: test-logs-bare-${{ matrix.user }}
+          path: '**/target/surefire-reports/'
+
   # What a developer with Docker gets without a setting: Testcontainers starts PostgreSQL.
   testcontainers:
     if: github.event_name == 'push' || github.event_name == 'pull_request'
@@ -134,5 +164,9 @@ jobs:
           distribution: temurin
           java-version: 17
           cache: maven
+      # .ci/scan installs Grype with it.
+      - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7
+        with:
+          init-shell: none
       - run: bin/release --verify
       - run: .ci/scan
