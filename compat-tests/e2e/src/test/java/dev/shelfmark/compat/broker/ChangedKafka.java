@@ -40,7 +40,7 @@ final class ChangedKafka {
     }
 
     private static List<Path> jarsOf(KafkaDistribution kafka) throws IOException {
-        try (Stream<Path> jars = Files.list(kafka.directory().resolve("libs"))) {
+        try (Stream<Path> jars = Files.list(kafka.libs())) {
             return jars.toList();
         }
     }

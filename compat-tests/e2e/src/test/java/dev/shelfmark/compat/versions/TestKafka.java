@@ -7,6 +7,8 @@ import dev.shelfmark.compat.broker.KafkaDistribution;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,7 +30,7 @@ public final class TestKafka {
         KafkaDistribution kafka;
         try {
             kafka = find(arguments[0]);
-        } catch (IllegalStateException e) {
+        } catch (IllegalStateException | UncheckedIOException e) {
             System.err.println("test-kafka: error: " + e.getMessage());
             System.exit(2);
             return;
@@ -36,10 +38,17 @@ public final class TestKafka {
         System.exit(test(kafka, System.out) ? 0 : 1);
     }
 
-    private static KafkaDistribution find(String argument) throws IOException {
+    static KafkaDistribution find(String argument) throws IOException {
         KafkaDistribution kafka = Files.isDirectory(Path.of(argument))
                 ? new KafkaDistribution(Path.of(argument).toRealPath())
                 : download(argument);
+        try (URLClassLoader jars = kafka.classLoader(List.of())) {
+            if (jars.findResource("kafka/Kafka.class") == null) {
+                throw new IllegalStateException(
+                        kafka.libs()
+                                + " lacks the broker's jar, such as kafka_2.13-4.4.0.jar; name a folder that has all the jars of a broker");
+            }
+        }
         String version = kafka.version();
         if (kafka.isBefore("3.9")) {
             throw new IllegalStateException("this is Kafka " + version + ", but the plugin needs 3.9 or newer");

@@ -2,6 +2,7 @@ package dev.shelfmark.compat.versions;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.abort;
 
@@ -102,11 +103,7 @@ final class TestKafkaTest {
 
     @Test
     void neitherAFoldersNameNorAVendorsNumberDecidesWhatAKafkaCanDo() throws IOException {
-        Path libs = Files.createDirectories(directory.resolve("kafka_2.13-4.5.0/libs"));
-        Path original = KafkaDistribution.locate().directory().resolve("libs");
-        for (String jar : FileTrees.names(original)) {
-            Files.createSymbolicLink(libs.resolve(jar), original.resolve(jar));
-        }
+        Path libs = copyJars("kafka_2.13-4.5.0/libs", "kafka");
         try (FileSystem first = FileSystems.newFileSystem(libs.resolve("0-vendor.jar"), Map.of("create", "true"))) {
             Files.writeString(
                     Files.createDirectory(first.getPath("kafka")).resolve("kafka-version.properties"),
@@ -121,8 +118,44 @@ final class TestKafkaTest {
 
     @ParameterizedTest
     @CsvSource({
+        "kafka/libs, kafka",
+        "kafka/libs, kafka/libs",
+        "confluent/share/java/kafka, confluent",
+        "any jars, any jars"
+    })
+    void findsTheJarsOfAnInstallationOrAFolder(String folder, String argument) throws IOException {
+        Path libs = copyJars(folder, "kafka");
+
+        KafkaDistribution found = TestKafka.find(directory.resolve(argument).toString());
+
+        assertThat(found.libs()).isEqualTo(libs.toRealPath());
+        assertThat(found.version()).isEqualTo(KafkaDistribution.locate().version());
+    }
+
+    @Test
+    void refusesTheJarsOfAClient() throws IOException {
+        Path libs = copyJars("client", "kafka-clients");
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> TestKafka.find(libs.toString()))
+                .withMessageContaining("lacks the broker's jar");
+    }
+
+    private Path copyJars(String folder, String prefix) throws IOException {
+        Path libs = Files.createDirectories(directory.resolve(folder));
+        Path original = KafkaDistribution.locate().libs();
+        for (String jar : FileTrees.names(original)) {
+            if (jar.startsWith(prefix)) {
+                Files.copy(original.resolve(jar), libs.resolve(jar));
+            }
+        }
+        return libs;
+    }
+
+    @ParameterizedTest
+    @CsvSource({
         "--help, 0, VERSION | DIRECTORY",
-        "/, 2, has no folder 'libs'",
+        "/, 2, found no jars of Kafka",
         "newest, 2, neither a directory nor a version"
     })
     void theScriptExplainsItsArgument(String argument, int exit, String text) {
