@@ -190,7 +190,9 @@ final class RetentionBySizeBrokerTest {
     private static void awaitNoRowsBelow(long logStart, JdbcCatalogue catalogue, TieredTopic topic) {
         TwoBrokers.eventually(
                 "the segments below the log start to be deleted",
-                () -> assertThat(liveRows(catalogue, topic)).noneMatch(row -> row.endOffset() < logStart));
+                () -> assertThat(liveRows(catalogue, topic))
+                        .withFailMessage("some are left")
+                        .noneMatch(row -> row.endOffset() < logStart));
     }
 
     private static List<SegmentRecord> liveRows(JdbcCatalogue catalogue, TieredTopic topic) {

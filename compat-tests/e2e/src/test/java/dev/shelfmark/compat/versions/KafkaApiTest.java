@@ -162,7 +162,7 @@ final class KafkaApiTest {
                 .as("the methods of Kafka's interface that the plugin lacks")
                 .isEmpty();
         assertThat(SupportedVersionsTest.tour(loader))
-                .as("the plugin's answers with the classes of this Kafka")
+                .as("the plugin gives other answers with the classes of this Kafka")
                 .isEqualTo(SupportedVersionsTest.expectedTour(!kafka.isBefore("4.0")));
     }
 

@@ -25,7 +25,7 @@ public final class NotTested extends RuntimeException {
         } catch (NotTested e) {
             throw e;
         } catch (Throwable e) {
-            throw new NotTested("the test could not " + what + ": " + Outcome.describe(e), e);
+            throw new NotTested("the test could not " + what + ": " + Reasons.of(e), e);
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.shelfmark.compat.versions;
 
-import java.util.Objects;
 import java.util.concurrent.TimeoutException;
 import org.junit.platform.engine.TestExecutionResult;
 
@@ -11,8 +10,6 @@ import org.junit.platform.engine.TestExecutionResult;
  */
 record Outcome(Verdict verdict, String reason) {
     static final Outcome HOLDS = new Outcome(Verdict.HOLDS, "");
-
-    private static final int LONGEST_REASON = 500;
 
     /** If an assumption has several tests, the verdict that comes first here wins. */
     enum Verdict {
@@ -42,21 +39,9 @@ record Outcome(Verdict verdict, String reason) {
                 ? thrown.getSuppressed()[0]
                 : thrown;
         if (cause instanceof DoesNotApply) {
-            return new Outcome(Verdict.DOES_NOT_APPLY, describe(cause));
+            return new Outcome(Verdict.DOES_NOT_APPLY, Reasons.of(cause));
         }
         boolean isOpen = cause instanceof NotTested || result.getStatus() == TestExecutionResult.Status.ABORTED;
-        return new Outcome(isOpen ? Verdict.NOT_TESTED : Verdict.FAILS, describe(cause));
-    }
-
-    /** Returns the beginning of a failure's message as one line, without the words that Awaitility puts around it. */
-    static String describe(Throwable failure) {
-        String message = failure instanceof LinkageError
-                ? failure.toString()
-                : Objects.requireNonNullElse(failure.getMessage(), failure.toString());
-        String line = message.replaceAll("[\\s\\p{Cntrl}]+", " ")
-                .replaceAll("Condition with alias '(.*?)' didn't complete within (.*?) because", "waited $2 for $1:")
-                .replaceAll("(assertion condition defined as a )?[Ll]ambda expression in [\\w.$]+:? ?", "")
-                .strip();
-        return line.length() > LONGEST_REASON ? line.substring(0, LONGEST_REASON) + " ..." : line;
+        return new Outcome(isOpen ? Verdict.NOT_TESTED : Verdict.FAILS, Reasons.of(cause));
     }
 }
