@@ -30,8 +30,12 @@ record CallLog(Path directory, String topic) {
     }
 
     void append(Call.Kind kind, String detail) {
-        Call call =
-                new Call(ProcessHandle.current().pid(), Thread.currentThread().getName(), kind, detail);
+        append(kind, "", detail);
+    }
+
+    void append(Call.Kind kind, Object subject, String detail) {
+        Call call = new Call(
+                ProcessHandle.current().pid(), Thread.currentThread().getName(), kind, subject.toString(), detail);
         // Not a channel, which would fail on a thread that Kafka has interrupted.
         try (OutputStream out = new FileOutputStream(file().toFile(), true)) {
             out.write(call.toLine().getBytes(UTF_8));
@@ -68,25 +72,42 @@ record CallLog(Path directory, String topic) {
         create(marker(kind, "refuse"));
     }
 
+    /**
+     * From now on, such calls fail if they are about one subject, and succeed otherwise.
+     *
+     * @param subject a leader epoch for a read, a segment's start offset for an upload, and a segment's id for a deletion
+     */
+    void refuse(Call.Kind kind, Object subject) {
+        create(marker(kind, subject + ".refuse"));
+    }
+
     /** From now on, such writes are carried out, but Kafka does not learn that they are complete. */
     void hold(Call.Kind kind) {
         create(marker(kind, "hold"));
     }
 
     void release(Call.Kind kind) {
-        FileTrees.delete(marker(kind, "refuse"));
-        FileTrees.delete(marker(kind, "hold"));
+        deleteMarkers(directory, topic + "." + kind + ".");
+    }
+
+    void release(Call.Kind kind, Object subject) {
+        FileTrees.delete(marker(kind, subject + ".refuse"));
     }
 
     static void releaseAll(Path directory) {
+        deleteMarkers(directory, "");
+    }
+
+    private static void deleteMarkers(Path directory, String prefix) {
         FileTrees.names(directory).stream()
+                .filter(name -> name.startsWith(prefix))
                 .filter(name -> name.endsWith(".refuse") || name.endsWith(".hold"))
                 .map(directory::resolve)
                 .forEach(FileTrees::delete);
     }
 
-    boolean isRefused(Call.Kind kind) {
-        return Files.exists(marker(kind, "refuse"));
+    boolean isRefused(Call.Kind kind, Object subject) {
+        return Files.exists(marker(kind, "refuse")) || Files.exists(marker(kind, subject + ".refuse"));
     }
 
     boolean isHeld(Call.Kind kind) {

@@ -3,6 +3,7 @@ package dev.shelfmark.compat.broker;
 import static dev.shelfmark.compat.broker.TwoBrokers.eventually;
 import static dev.shelfmark.compat.versions.NotTested.prepare;
 import static dev.shelfmark.compat.versions.NotTested.prepared;
+import static dev.shelfmark.compat.versions.Reasons.explained;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
@@ -92,17 +93,19 @@ abstract class FileScenarios extends KafkaScenarios {
     @Test
     @Order(2)
     void removesOldEpochsAtOnce() {
-        TieredTopic topic = tiered("epochs", 1);
+        TieredTopic topic = inThreeEpochs("epochs");
         assertThat(prepared("read Kafka's files", () -> startOfTheFirstEpoch(topic)))
                 .as("the start of the first epoch after only the local copies were deleted")
                 .isZero();
 
-        deleteRecordsBefore(200, topic);
-        assertTheEpochsFollow(topic);
+        for (long start : List.of(100L, SECOND_EPOCH + 10)) {
+            deleteRecordsBefore(start, topic);
+            assertTheEpochsFollow(topic);
+        }
 
         prepare("make segments expire", () -> {
             topic.configure("retention.bytes", Integer.toString(3 * TopicSpec.SEGMENT_BYTES));
-            topic.await(0, "shortened", now -> now.start() > 200);
+            topic.await(0, "shortened", now -> now.start() > THIRD_EPOCH);
         });
         assertTheEpochsFollow(topic);
     }
@@ -135,11 +138,14 @@ abstract class FileScenarios extends KafkaScenarios {
             shared.withAllBrokers();
             awaitCall(topic, 1, Kind.LIST);
 
-            eventually(
-                    "the plugin to find a log in the second log directory, through that directory's MBean",
-                    () -> assertThat(first.resolve("shelfmark-journal"))
-                            .content()
-                            .containsPattern("WATERMARK " + topic.id() + " 0 \\d+ 0 0:" + lastRemoteOffset + " "));
+            explained(
+                    "the plugin has not found a log in the broker's second log directory, which an MBean should name",
+                    () -> eventually(
+                            "a watermark in the new journal",
+                            () -> assertThat(first.resolve("shelfmark-journal"))
+                                    .content()
+                                    .containsPattern(
+                                            "WATERMARK " + topic.id() + " 0 \\d+ 0 0:" + lastRemoteOffset + " ")));
         } finally {
             broker.configure("log.dirs", broker.data().toString());
             stop(broker);
@@ -147,19 +153,9 @@ abstract class FileScenarios extends KafkaScenarios {
         LogDirectories elsewhere = new LogDirectories(first.resolveSibling("elsewhere"), broker.id());
         for (Path directory : List.of(first, broker.data())) {
             assertThat(elsewhere.containing(directory.resolve("state")))
-                    .as("a log directory, recognised by its recovery-point-offset-checkpoint")
+                    .withFailMessage("a log directory has no file recovery-point-offset-checkpoint")
                     .isPresent();
         }
-    }
-
-    private static Path formattedLike(Path logDirectory) throws IOException {
-        Path added = Files.createDirectory(logDirectory.resolveSibling("new-disk"));
-        Files.write(
-                added.resolve("meta.properties"),
-                Files.readAllLines(logDirectory.resolve("meta.properties")).stream()
-                        .filter(line -> !line.startsWith("directory.id"))
-                        .toList());
-        return added;
     }
 
     @Test
@@ -214,7 +210,9 @@ abstract class FileScenarios extends KafkaScenarios {
                 "the folder of the deleted topic '" + topic.name() + "' to end in -stray or -delete",
                 () -> assertThat(FileTrees.names(data).stream()
                                 .filter(name -> Files.exists(data.resolve(name).resolve("mark-of-" + topic.name()))))
-                        .allMatch(name -> name.matches(topic.name() + "-0\\.[^.-]+-(stray|delete)")));
+                        .filteredOn(name -> !name.matches(topic.name() + "-0\\.[^.-]+-(stray|delete)"))
+                        .as("its folders with other names")
+                        .isEmpty());
     }
 
     private LogDirectories logs() {

@@ -11,9 +11,17 @@ import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicIdPartition;
@@ -33,6 +41,12 @@ abstract class KafkaScenarios {
     /** Enough for more than a dozen segments. */
     static final int RECORDS = 600;
 
+    // These offsets and this time describe the log that writeThreeEpochs leaves.
+    static final long FIRST_RECENT_RECORD = 60;
+    static final long SECOND_EPOCH = 200;
+    static final long THIRD_EPOCH = 400;
+    static final Duration RETENTION = Duration.ofDays(90);
+
     final ClusterUnderTest shared;
 
     @RegisterExtension
@@ -42,13 +56,17 @@ abstract class KafkaScenarios {
         this.shared = shared;
     }
 
-    /** The two ways in which Kafka comes to delete all tiered segments of a partition. */
+    /** The ways in which Kafka comes to delete all tiered segments of a partition. */
     enum Ending {
         TOPIC_DELETED,
-        TIERING_TURNED_OFF;
+        TIERING_TURNED_OFF,
+        COPYING_TURNED_OFF_FIRST;
 
         void bringAbout(TieredTopic topic) {
             prepare("delete a topic or turn its tiering off", () -> {
+                if (this == COPYING_TURNED_OFF_FIRST) {
+                    disableCopying(topic);
+                }
                 if (this == TOPIC_DELETED) {
                     topic.delete();
                 } else {
@@ -90,6 +108,59 @@ abstract class KafkaScenarios {
         return topic;
     }
 
+    /** Like {@link #tiered}, but with the log of {@link #writeThreeEpochs}. */
+    final TieredTopic inThreeEpochs(String name) {
+        TieredTopic topic = inThreeEpochs(TopicSpec.named(name, 1, 2));
+        shared.awaitTiered(topic);
+        return topic;
+    }
+
+    final TieredTopic inThreeEpochs(TopicSpec spec) {
+        TieredTopic topic = shared.create(spec);
+        try (Ledger ledger = new Ledger(topic, 0)) {
+            writeThreeEpochs(topic, ledger);
+        }
+        return topic;
+    }
+
+    /**
+     * Lets brokers 1, 2 and 1 lead in turn, and write and upload 200 records each. An election closes no segment, so some
+     * segments have two epochs. Each epoch has 40 recent records between others that are older than {@link #RETENTION}, so the
+     * segments' ages are not in the order of their offsets.
+     */
+    final void writeThreeEpochs(TieredTopic topic, Ledger ledger) {
+        long old = longAgo();
+        for (int leader : List.of(1, 2, 1)) {
+            elect(leader, topic);
+            prepare("write records", () -> ledger.write(60, old).write(40).write(100, old));
+            shared.awaitUploads(topic);
+        }
+    }
+
+    static long longAgo() {
+        return System.currentTimeMillis() - RETENTION.plusDays(10).toMillis();
+    }
+
+    /** Leaves what a failed attempt to upload would have left beside the first segment, and beside one in each later epoch. */
+    final void addFailedUploads(SegmentState state, TieredTopic topic) {
+        for (long offset : List.of(0L, SECOND_EPOCH, THIRD_EPOCH + 100)) {
+            add(state, copyOf(segmentAt(offset, topic)), topic);
+        }
+    }
+
+    /** Afterwards the leader also knows what was changed behind its back, because it has committed on top of that. */
+    final void uploadMore(TieredTopic topic) {
+        write(topic, 100);
+        shared.awaitUploads(topic);
+    }
+
+    static void disableCopying(TieredTopic topic) {
+        prepare("disable copying", () -> {
+            topic.configure("local.retention.bytes", "-2");
+            topic.configure("remote.log.copy.disable", "true");
+        });
+    }
+
     static TopicSpec keptOnDisk(String name, Integer... replicas) {
         return TopicSpec.named(name, replicas).with("local.retention.bytes", "-2");
     }
@@ -121,16 +192,51 @@ abstract class KafkaScenarios {
         prepare("add a replica", () -> topic.moveTo(0, List.of(1, 2)));
     }
 
-    static void elect(int leader, TieredTopic topic) {
-        prepare("move a leadership", () -> topic.lead(0, leader, leader == 1 ? List.of(1, 2) : List.of(2, 1)));
+    /** Clients learn of an election before the brokers act on it, so the next records could still get the old epoch. */
+    final void elect(int leader, TieredTopic topic) {
+        prepare("move a leadership", () -> {
+            topic.lead(0, leader, leader == 1 ? List.of(1, 2) : List.of(2, 1));
+            eventually(
+                    "broker " + leader + " to announce that it leads",
+                    () -> assertThat(calls(topic).of(broker(leader), Call.Kind.ANNOUNCE))
+                            .extracting(Call::detail)
+                            .endsWith("leader"));
+        });
     }
 
     final void awaitCall(TieredTopic topic, int broker, Call.Kind kind) {
         prepare(
                 "make Kafka call the plugin",
                 () -> eventually(
-                        "broker " + broker + " to call " + kind,
+                        "broker " + broker + " to send " + kind.words,
                         () -> assertThat(calls(topic).of(broker(broker), kind)).isNotEmpty()));
+    }
+
+    /** Refuses a kind of list, and waits until retention has met that refusal, so that no earlier cycle is still running. */
+    final void stopRetentionAt(Call.Kind list, TieredTopic topic) {
+        calls(topic).refuse(list);
+        prepare(
+                "stop retention",
+                () -> eventually(
+                        list.words,
+                        () -> assertThat(calls(topic).of(list))
+                                .filteredOn(Call::wasRefused)
+                                .isNotEmpty()));
+    }
+
+    /** Returns a new, empty log directory for the broker that has this one. */
+    static Path formattedLike(Path logDirectory) throws IOException {
+        Path added = Files.createDirectory(logDirectory.resolveSibling("new-disk"));
+        Files.write(
+                added.resolve("meta.properties"),
+                Files.readAllLines(logDirectory.resolve("meta.properties")).stream()
+                        .filter(line -> !line.startsWith("directory.id"))
+                        .toList());
+        return added;
+    }
+
+    static Future<?> inBackground(Runnable work) {
+        return CompletableFuture.runAsync(work, task -> new Thread(task).start());
     }
 
     static void stop(Broker broker) {
@@ -156,12 +262,54 @@ abstract class KafkaScenarios {
                 .toList();
     }
 
+    final void awaitNoSegments(TieredTopic topic) {
+        eventually(
+                "Kafka to delete all segments of a partition, including unfinished ones",
+                () -> assertThat(liveRows(topic).size())
+                        .as("the segments that are left")
+                        .isZero());
+    }
+
+    final SegmentRecord segmentAt(long offset, TieredTopic topic) {
+        return NotTested.prepared(
+                "find the tiered segment with offset " + offset,
+                () -> liveRows(topic).stream()
+                        .filter(row -> row.state() == SegmentState.COPY_SEGMENT_FINISHED && row.endOffset() >= offset)
+                        .findFirst()
+                        .orElseThrow());
+    }
+
+    /** Returns the number of the leader epoch that begins at an offset. An election may skip numbers. */
+    final int epochFrom(long offset, TieredTopic topic) {
+        return segmentAt(offset, topic).leaderEpochs().lastEpoch();
+    }
+
+    static SegmentRecord.Builder copyOf(SegmentRecord row) {
+        return SegmentRecord.builder(UUID.randomUUID(), row.startOffset(), row.endOffset(), row.leaderEpochs())
+                .maxTimestampMs(row.maxTimestampMs())
+                .sizeInBytes(row.sizeInBytes());
+    }
+
+    /** Adds a segment without objects behind Kafka's back. */
+    final void add(SegmentState state, SegmentRecord.Builder segment, TieredTopic topic) {
+        SegmentRecord row = segment.state(SegmentState.COPY_SEGMENT_STARTED).build();
+        List<MetadataEvent> events = new ArrayList<>(List.of(new MetadataEvent.AddSegment(row)));
+        if (state != row.state()) {
+            events.add(new MetadataEvent.UpdateSegment(row.segmentId(), state, null, 1, 0));
+        }
+        commit(events, topic);
+    }
+
     /** Changes segments behind Kafka's back. */
     final void setState(SegmentState state, List<SegmentRecord> rows, TieredTopic topic) {
         List<MetadataEvent> events = rows.stream()
                 .<MetadataEvent>map(
                         row -> new MetadataEvent.UpdateSegment(row.segmentId(), state, row.customMetadata(), 1, 0))
                 .toList();
+        commit(events, topic);
+    }
+
+    private void commit(List<MetadataEvent> events, TieredTopic topic) {
         prepare(
                 "change the catalogue",
                 () -> shared.catalogue().write(topic.cluster().clusterId(), partitionOf(topic), events));

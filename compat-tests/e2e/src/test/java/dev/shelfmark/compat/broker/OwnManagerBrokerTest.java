@@ -2,6 +2,7 @@ package dev.shelfmark.compat.broker;
 
 import static dev.shelfmark.compat.broker.TwoBrokers.eventually;
 import static dev.shelfmark.compat.versions.NotTested.prepare;
+import static dev.shelfmark.compat.versions.Reasons.explained;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.compat.broker.topicbased.GoldenTopics;
@@ -46,6 +47,11 @@ final class OwnManagerBrokerTest {
     /** Enough that a change in how they are spread over the metadata topic shows. */
     private static final int PARTITIONS = 8;
 
+    private static final String READING_THREAD = "RLMMConsumerTask";
+
+    /** Outlasts a timeout of a minute, after which a manager might call itself ready or start to read again. */
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
     private final KafkaDistribution kafka;
 
     OwnManagerBrokerTest(KafkaDistribution kafka) {
@@ -66,11 +72,17 @@ final class OwnManagerBrokerTest {
                 own.awaitTiered(topic);
                 Set<String> objects = topic.remoteSegments(0);
                 Broker broker = own.cluster().broker(1);
+                prepare(
+                        "find the thread that reads the metadata topic",
+                        () -> assertThat(broker.threadNames())
+                                .withFailMessage("no thread is called " + READING_THREAD)
+                                .anyMatch(name -> name.contains(READING_THREAD)));
                 prepare("write the cutover marker", () -> {
                     try (Brokers brokers = connect(own.cluster())) {
                         CutoverMarker.put(brokers, brokers.metadataTopic().orElseThrow(), () -> {});
                     }
                 });
+                assertStopsReading(broker);
                 KafkaScenarios.stop(broker);
                 int earlierRefusals = refusals(broker);
                 own.withAllBrokers();
@@ -80,15 +92,38 @@ final class OwnManagerBrokerTest {
                         .atMost(Duration.ofMinutes(2))
                         .until(() -> refusals(broker) > earlierRefusals || readsTieredRecords(ledger));
 
-                assertThat(ledger.attempt(0, Duration.ofSeconds(10)))
-                        .as("the tiered records that Kafka's own manager serves after the cutover marker")
-                        .isZero();
-                assertThat(topic.remoteSegments(0))
-                        .as("the remote tier after the cutover marker")
-                        .isEqualTo(objects);
-                assertThat(topic.offsets(0).start()).as("the log start offset").isZero();
+                assertStopsReading(broker);
+                // A new partition makes the manager reconsider what it has to read.
+                own.create(TopicSpec.named("later", 1));
+                Awaitility.await("the broker to leave its tiered records alone after the cutover marker")
+                        .during(PATIENCE)
+                        .atMost(PATIENCE.multipliedBy(2))
+                        .pollInterval(Duration.ofSeconds(2))
+                        .untilAsserted(() -> {
+                            assertThat(topic.offsets(0).start())
+                                    .as("the log start offset")
+                                    .isZero();
+                            assertThat(topic.remoteSegments(0))
+                                    .withFailMessage("the broker has uploaded or deleted segments")
+                                    .isEqualTo(objects);
+                        });
+                explained(
+                        "Kafka's own manager answers consumers from its outdated metadata after the cutover marker",
+                        () -> assertThat(ledger.attempt(0, Duration.ofSeconds(10)))
+                                .isZero());
+                assertStopsReading(broker);
             }
         }
+    }
+
+    /** No wait can show that a thread will never get past the marker, but the thread's end does. */
+    private static void assertStopsReading(Broker broker) {
+        Awaitility.await("Kafka's own manager to stop reading its topic at the cutover marker")
+                .atMost(Duration.ofMinutes(1))
+                .pollInterval(Duration.ofSeconds(2))
+                .untilAsserted(() -> assertThat(broker.threadNames())
+                        .withFailMessage("its thread %s is still running, so it may skip the marker", READING_THREAD)
+                        .noneMatch(name -> name.contains(READING_THREAD)));
     }
 
     /** The guides quote this line. */
@@ -129,8 +164,10 @@ final class OwnManagerBrokerTest {
     private static void tierMore(TieredTopic topic, Ledger ledger, String how) {
         int before = ledger.size();
         ledger.write(RECORDS);
-        topic.await(0, "tiered " + how, now -> now.localStart() > before);
-        ledger.verify();
+        explained(
+                "the broker uploads no segments " + how + "; the broker's log should say why",
+                () -> topic.await(0, "tiered", now -> now.localStart() > before));
+        explained("a consumer cannot read all tiered records " + how, ledger::verify);
     }
 
     @Test
@@ -158,18 +195,25 @@ final class OwnManagerBrokerTest {
             List<RemoteLogSegmentMetadata> uploads = ofType(RemoteLogSegmentMetadata.class, events)
                     .filter(upload -> upload.topicIdPartition().topicPartition().equals(kept.partition(0)))
                     .toList();
-            assertThat(uploads)
-                    .as("the uploads of %s in the metadata topic", kept.partition(0))
-                    .hasSameSizeAs(kept.remoteSegments(0))
-                    .allSatisfy(upload -> assertIsAsUploaded(upload, kept));
-            assertThat(statesOf(kept, events)).containsExactly(RemoteLogSegmentState.COPY_SEGMENT_FINISHED);
-            eventually(
-                    "the updates of a deleted topic",
-                    () -> assertThat(statesOf(gone, readWithoutLoss(own.cluster())))
-                            .containsExactly(
-                                    RemoteLogSegmentState.COPY_SEGMENT_FINISHED,
-                                    RemoteLogSegmentState.DELETE_SEGMENT_STARTED,
-                                    RemoteLogSegmentState.DELETE_SEGMENT_FINISHED));
+            explained(
+                    "the uploads that the command reads from " + MetadataTopic.NAME
+                            + " differ from what the broker has uploaded, so a field may have changed its place or meaning",
+                    () -> assertThat(uploads)
+                            .hasSameSizeAs(kept.remoteSegments(0))
+                            .allSatisfy(upload -> assertIsAsUploaded(upload, kept)));
+            explained(
+                    "the states that the command reads from " + MetadataTopic.NAME
+                            + " are not those that the segments have gone through",
+                    () -> {
+                        assertThat(statesOf(kept, events)).containsExactly(RemoteLogSegmentState.COPY_SEGMENT_FINISHED);
+                        eventually(
+                                "the updates of a deleted topic",
+                                () -> assertThat(statesOf(gone, readWithoutLoss(own.cluster())))
+                                        .containsExactly(
+                                                RemoteLogSegmentState.COPY_SEGMENT_FINISHED,
+                                                RemoteLogSegmentState.DELETE_SEGMENT_STARTED,
+                                                RemoteLogSegmentState.DELETE_SEGMENT_FINISHED));
+                    });
         }
     }
 
@@ -193,7 +237,9 @@ final class OwnManagerBrokerTest {
                 .orElseThrow(() -> new AssertionError(MetadataTopic.NAME + " has a record that is no change"))
                 .metadata();
         assertThat(new RemoteLogMetadataSerde().serialize(event))
-                .as("a record of %s after the command has read and written it", MetadataTopic.NAME)
+                .withFailMessage(
+                        "a record of %s changes when the command reads it and writes it back, so it has a field or a version that the command does not know",
+                        MetadataTopic.NAME)
                 .isEqualTo(record.value());
         assertThat(record.partition())
                 .as("the partition of %s that has the records of %s", MetadataTopic.NAME, event.topicIdPartition())

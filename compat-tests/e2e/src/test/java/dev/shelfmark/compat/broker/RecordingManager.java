@@ -12,9 +12,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
@@ -32,6 +35,7 @@ public final class RecordingManager extends CatalogueRemoteLogMetadataManager {
     static final String DIRECTORY_PROPERTY = "shelfmark.calls.directory";
 
     private final Path directory = Path.of(System.getProperty(DIRECTORY_PROPERTY));
+    private final Map<RemoteLogSegmentId, Long> startOffsets = new ConcurrentHashMap<>();
 
     @Override
     public synchronized void configure(Map<String, ?> configs) {
@@ -47,6 +51,7 @@ public final class RecordingManager extends CatalogueRemoteLogMetadataManager {
 
     @Override
     public CompletableFuture<Void> addRemoteLogSegmentMetadata(RemoteLogSegmentMetadata segment) {
+        startOffsets.put(segment.remoteLogSegmentId(), segment.startOffset());
         return write(
                 Kind.COPY_SEGMENT_STARTED,
                 segment.remoteLogSegmentId(),
@@ -63,12 +68,22 @@ public final class RecordingManager extends CatalogueRemoteLogMetadataManager {
 
     private CompletableFuture<Void> write(Kind kind, RemoteLogSegmentId id, Supplier<CompletableFuture<Void>> write) {
         CallLog log = logOf(id.topicIdPartition());
-        if (log.isRefused(kind)) {
-            log.append(kind, Call.REFUSED);
+        Object subject = subjectOf(kind, id);
+        if (log.isRefused(kind, subject)) {
+            log.append(kind, subject, Call.REFUSED);
             return CompletableFuture.failedFuture(new RemoteStorageException("a test has refused this write"));
         }
-        log.append(kind, id.id().toString());
+        log.append(kind, subject, id.id().toString());
         return log.isHeld(kind) ? write.get().thenCompose(written -> released(log, kind)) : write.get();
+    }
+
+    /** An upload goes by its start offset, because each attempt has a new id. */
+    private Object subjectOf(Kind write, RemoteLogSegmentId segment) {
+        if (write == Kind.COPY_SEGMENT_STARTED || write == Kind.COPY_SEGMENT_FINISHED) {
+            return startOffsets.getOrDefault(segment, -1L);
+        }
+        Uuid id = segment.id();
+        return new UUID(id.getMostSignificantBits(), id.getLeastSignificantBits());
     }
 
     private static CompletableFuture<Void> released(CallLog log, Kind kind) {
@@ -86,27 +101,27 @@ public final class RecordingManager extends CatalogueRemoteLogMetadataManager {
     @Override
     public Optional<RemoteLogSegmentMetadata> remoteLogSegmentMetadata(
             TopicIdPartition partition, int epoch, long offset) throws RemoteStorageException {
-        beforeRead(Kind.LOOKUP, partition);
+        beforeRead(Kind.LOOKUP, partition, epoch);
         return super.remoteLogSegmentMetadata(partition, epoch, offset);
     }
 
     @Override
     public Optional<RemoteLogSegmentMetadata> nextSegmentWithTxnIndex(
             TopicIdPartition partition, int epoch, long offset) throws RemoteStorageException {
-        beforeRead(Kind.NEXT_WITH_TXN_INDEX, partition);
+        beforeRead(Kind.NEXT_WITH_TXN_INDEX, partition, epoch);
         return super.nextSegmentWithTxnIndex(partition, epoch, offset);
     }
 
     @Override
     public Optional<Long> highestOffsetForEpoch(TopicIdPartition partition, int epoch) throws RemoteStorageException {
-        beforeRead(Kind.HIGHEST_OFFSET, partition);
+        beforeRead(Kind.HIGHEST_OFFSET, partition, epoch);
         return super.highestOffsetForEpoch(partition, epoch);
     }
 
     @Override
     public Iterator<RemoteLogSegmentMetadata> listRemoteLogSegments(TopicIdPartition partition)
             throws RemoteStorageException {
-        beforeRead(Kind.LIST, partition);
+        beforeRead(Kind.LIST, partition, "");
         logOf(partition).append(Kind.METRICS, LogMetricsReader.read(partition.topic(), partition.partition()));
         return new WatchedList(super.listRemoteLogSegments(partition), logOf(partition));
     }
@@ -114,23 +129,23 @@ public final class RecordingManager extends CatalogueRemoteLogMetadataManager {
     @Override
     public Iterator<RemoteLogSegmentMetadata> listRemoteLogSegments(TopicIdPartition partition, int epoch)
             throws RemoteStorageException {
-        beforeRead(Kind.LIST_EPOCH, partition);
+        beforeRead(Kind.LIST_EPOCH, partition, epoch);
         return super.listRemoteLogSegments(partition, epoch);
     }
 
     @Override
     public long remoteLogSize(TopicIdPartition partition, int epoch) throws RemoteStorageException {
-        beforeRead(Kind.SIZE, partition);
+        beforeRead(Kind.SIZE, partition, epoch);
         return super.remoteLogSize(partition, epoch);
     }
 
-    private void beforeRead(Kind kind, TopicIdPartition partition) {
+    private void beforeRead(Kind kind, TopicIdPartition partition, Object subject) {
         CallLog log = logOf(partition);
-        if (log.isRefused(kind)) {
-            log.append(kind, Call.REFUSED);
+        if (log.isRefused(kind, subject)) {
+            log.append(kind, subject, Call.REFUSED);
             throw KafkaExceptions.notReady("a test has refused this read");
         }
-        log.append(kind, "");
+        log.append(kind, subject, "");
     }
 
     @Override

@@ -2,12 +2,16 @@ package dev.shelfmark.compat.broker;
 
 import static dev.shelfmark.compat.versions.NotTested.prepare;
 import static dev.shelfmark.compat.versions.NotTested.prepared;
+import static dev.shelfmark.compat.versions.Reasons.explained;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.compat.broker.Call.Kind;
 import dev.shelfmark.compat.versions.NotTested;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -52,15 +56,56 @@ abstract class StartAndStopScenarios extends KafkaScenarios {
     @Test
     @Order(1)
     void stopsNoPartitionAtShutdown() {
-        List<TieredTopic> topics = List.of(tiered("alone", 2), tiered("led", 2, 1), tiered("followed", 1, 2));
+        List<TieredTopic> topics = List.of(
+                tiered("alone", 2),
+                tiered("led", 2, 1),
+                inThreeEpochs("followed"),
+                uploading("uploading-alone", 2),
+                uploading("uploading", 2, 1),
+                readOnly(),
+                outOfSync());
         topics.forEach(topic -> awaitCall(topic, 2, Kind.ANNOUNCE));
 
         stop(broker(2));
+        // The next process catches up with the changes that the shutdown has caused.
+        shared.withAllBrokers();
+        topics.forEach(topic -> awaitCall(topic, 2, Kind.ANNOUNCE));
 
         assertThat(topics)
                 .filteredOn(topic -> !calls(topic).of(Kind.STOP).isEmpty())
-                .as("the topics for which Kafka has called onStopPartitions at shutdown")
+                .extracting(TieredTopic::name)
+                .as("the topics for which Kafka has called onStopPartitions during a restart")
                 .isEmpty();
+    }
+
+    private TieredTopic uploading(String name, Integer... replicas) {
+        TieredTopic topic = shared.create(TopicSpec.named(name, replicas));
+        calls(topic).hold(Kind.COPY_SEGMENT_FINISHED);
+        write(topic, 100);
+        awaitCall(topic, 2, Kind.COPY_SEGMENT_FINISHED);
+        return topic;
+    }
+
+    private TieredTopic readOnly() {
+        TieredTopic topic = tiered("read-only", 2, 1);
+        disableCopying(topic);
+        return topic;
+    }
+
+    /** Returns a topic that broker 2 is trying to join. */
+    private TieredTopic outOfSync() {
+        TieredTopic topic = tiered("out-of-sync", 1);
+        calls(topic).refuse(Kind.LOOKUP);
+        var move = Map.of(topic.partition(0), Optional.of(new NewPartitionReassignment(List.of(1, 2))));
+        prepare(
+                "add a replica",
+                () -> Kafka.answer(
+                        shared.cluster()
+                                .admin()
+                                .alterPartitionReassignments(move)
+                                .all(),
+                        "reassigning"));
+        return topic;
     }
 
     /** As when an orchestrator starts a broker's successor too early. It comes last, since the original stays stopped. */
@@ -81,10 +126,9 @@ abstract class StartAndStopScenarios extends KafkaScenarios {
             });
             write(topic, 200);
 
-            topic.await(
-                    0,
-                    "tiered by a replacement that has started beside the original",
-                    now -> now.latestTiered() > RECORDS);
+            explained(
+                    "a broker that was started while its predecessor still ran uploads nothing after taking over, as happens when the plugin takes it for a copy",
+                    () -> topic.await(0, "tiered", now -> now.latestTiered() > RECORDS));
         } finally {
             replacement.kill();
             shared.keepLog(replacement);

@@ -11,11 +11,11 @@ import dev.shelfmark.compat.remote.StoragePoint;
 import dev.shelfmark.compat.versions.DoesNotApply;
 import dev.shelfmark.compat.versions.NotTested;
 import dev.shelfmark.plugin.broker.BrokerThread;
+import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.Safeguard;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,17 +23,18 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** In which order Kafka's tasks call the plugin, and what they make of its lists. */
 abstract class TaskScenarios extends KafkaScenarios {
-    private static final Duration RETENTION = Duration.ofDays(90);
-
     TaskScenarios(ClusterUnderTest shared) {
         super(shared);
     }
@@ -46,11 +47,20 @@ abstract class TaskScenarios extends KafkaScenarios {
         shared.awaitTiered(topic);
         // The copy task has started by now, so only retention lists epochs from here on.
         int earlierCalls = calls(topic).all().size();
-        Runnable isInOrder =
-                () -> assertThat(stepsBeforeEachEpochsList(calls(topic).all(), earlierCalls))
-                        .as("the last step of retention's thread before it lists an epoch")
-                        .containsExactly(Kind.END_OF_LIST);
-        eventually("a cycle that has nothing to delete", isInOrder::run);
+        Runnable isInOrder = () -> {
+            Set<Kind> steps = stepsBeforeEachEpochsList(calls(topic).all(), earlierCalls);
+            assertThat(steps)
+                    .withFailMessage("retention has listed no leader epoch")
+                    .isNotEmpty();
+            assertThat(steps)
+                    .withFailMessage("a thread has listed a leader epoch without listing the whole partition first")
+                    .doesNotContain(Kind.IS_READY);
+            assertThat(steps)
+                    .withFailMessage(
+                            "retention has listed a leader epoch before it had read the partition's list to its end")
+                    .doesNotContain(Kind.LIST);
+        };
+        eventually("a cycle of retention in the usual order", isInOrder::run);
 
         prepare("make segments expire", () -> {
             topic.configure("retention.bytes", Integer.toString(5 * TopicSpec.SEGMENT_BYTES));
@@ -68,7 +78,7 @@ abstract class TaskScenarios extends KafkaScenarios {
         List<Kind> found = new ArrayList<>();
         for (int i = 0; i < calls.size(); i++) {
             Call call = calls.get(i);
-            String thread = call.process() + " " + call.thread();
+            String thread = call.caller();
             if (Set.of(Kind.IS_READY, Kind.LIST, Kind.END_OF_LIST).contains(call.kind())) {
                 lastSteps.put(thread, call.kind());
             } else if (call.kind() == Kind.LIST_EPOCH && i >= from) {
@@ -78,53 +88,108 @@ abstract class TaskScenarios extends KafkaScenarios {
         return Set.copyOf(found);
     }
 
+    /**
+     * The log comes to start with a segment, then just after a whole epoch, and then several segments into the next epoch.
+     * Retention has one path for the segments of the log's first epoch, and another for those of earlier epochs.
+     */
     @Test
     void keepsTheStartForSegmentsBelowIt() {
-        TieredTopic topic = tiered("cut", 1);
+        TieredTopic topic = inThreeEpochs("cut");
+        addFailedUploads(SegmentState.COPY_SEGMENT_STARTED, topic);
 
-        deleteRecordsBefore(200, topic);
-
-        assertStartsAtOnceTheSegmentsAreGone(200, topic, 200);
+        for (long start : List.of(FIRST_RECENT_RECORD, SECOND_EPOCH + 10, THIRD_EPOCH + 70)) {
+            deleteRecordsBefore(start, topic);
+            assertStartsAtOnceTheyAreGone(start, topic, "below the log start offset", row -> row.endOffset() < start);
+        }
     }
 
-    /** The segments have expired too, so a Kafka that looked at their age would move the log start offset. */
+    /**
+     * Each of these segments exceeds both limits, and its deletion fails at first. One is of an epoch before the log although
+     * its offsets reach far into the log, as after an unclean election.
+     */
+    @Test
+    void keepsTheStartForLeftovers() {
+        TieredTopic topic = inThreeEpochs("leftovers");
+        long start = THIRD_EPOCH + 70;
+        int limit = 100 * TopicSpec.SEGMENT_BYTES;
+        List<SegmentRecord.Builder> leftovers = List.of(
+                copyOf(segmentAt(0, topic)),
+                copyOf(segmentAt(THIRD_EPOCH + 59, topic)),
+                SegmentRecord.builder(UUID.randomUUID(), 150, RECORDS - 50, LeaderEpochs.of(epochFrom(0, topic), 150)));
+        broker(1).storage().failAt(StoragePoint.BEFORE_DELETE);
+        deleteRecordsBefore(start, topic);
+        awaitAnotherAttemptToDelete(topic);
+
+        leftovers.forEach(row -> add(
+                SegmentState.COPY_SEGMENT_FINISHED,
+                row.maxTimestampMs(longAgo()).sizeInBytes(limit),
+                topic));
+        topic.configure("retention.ms", Long.toString(RETENTION.toMillis()));
+        topic.configure("retention.bytes", Integer.toString(limit));
+        awaitAnotherAttemptToDelete(topic);
+        broker(1).storage().release(StoragePoint.BEFORE_DELETE);
+
+        relyingOnTheSafeguards(() -> assertStartsAtOnceTheyAreGone(
+                start,
+                topic,
+                "that were left from before the log's start",
+                row -> row.endOffset() < start || row.sizeInBytes() == limit));
+    }
+
+    /**
+     * The segments lie before and between live ones. They exceed both limits, so a Kafka that looked at their age or their size
+     * would move the log start offset.
+     */
     @Test
     void keepsTheStartForSegmentsInDeletion() {
         DoesNotApply.before("4.0", shared.kafka(), "expires a segment that is being deleted like any other");
-        TieredTopic topic = shared.create(TopicSpec.named("begun", 1));
-        long old = System.currentTimeMillis() - RETENTION.plusDays(10).toMillis();
-        try (Ledger ledger = new Ledger(topic, 0)) {
-            prepare("write records", () -> ledger.write(RECORDS / 2, old).write(RECORDS / 2));
-        }
-        shared.awaitTiered(topic);
-        List<SegmentRecord> expired = liveRows(topic).stream()
-                .filter(row -> row.maxTimestampMs() == old)
-                .toList();
+        TieredTopic topic = inThreeEpochs("begun");
+        List<SegmentRecord> rows = liveRows(topic);
+        List<SegmentRecord> expired =
+                rows.stream().filter(row -> row.maxTimestampMs() <= longAgo()).toList();
+        long keptBytes = rows.stream()
+                .filter(row -> !expired.contains(row))
+                .mapToLong(SegmentRecord::sizeInBytes)
+                .sum();
         broker(1).storage().failAt(StoragePoint.BEFORE_DELETE);
         setState(SegmentState.DELETE_SEGMENT_STARTED, expired, topic);
         awaitAnotherAttemptToDelete(topic);
 
         topic.configure("retention.ms", Long.toString(RETENTION.toMillis()));
+        topic.configure("retention.bytes", Long.toString(keptBytes + 2 * TopicSpec.SEGMENT_BYTES));
         awaitAnotherAttemptToDelete(topic);
         broker(1).storage().release(StoragePoint.BEFORE_DELETE);
 
-        assertStartsAtOnceTheSegmentsAreGone(
-                0, topic, expired.get(expired.size() - 1).endOffset() + 1);
+        assertStartsAtOnceTheyAreGone(
+                0, topic, "whose deletion had begun", row -> row.state() == SegmentState.DELETE_SEGMENT_STARTED);
     }
 
     private void awaitAnotherAttemptToDelete(TieredTopic topic) {
         int before = calls(topic).of(Kind.DELETE_SEGMENT_STARTED).size();
         eventually(
                 "Kafka to try to finish a deletion that has begun",
-                () -> assertThat(calls(topic).of(Kind.DELETE_SEGMENT_STARTED)).hasSizeGreaterThan(before + 1));
+                () -> assertThat(calls(topic).of(Kind.DELETE_SEGMENT_STARTED).size() - before)
+                        .as("its attempts")
+                        .isGreaterThan(1));
     }
 
-    private void assertStartsAtOnceTheSegmentsAreGone(long start, TieredTopic topic, long goneBefore) {
+    private void assertStartsAtOnceTheyAreGone(
+            long start, TieredTopic topic, String which, Predicate<SegmentRecord> goes) {
         eventually(
-                "the segments before offset " + goneBefore + " to be deleted",
-                () -> assertThat(liveRows(topic)).noneMatch(row -> row.endOffset() < goneBefore));
+                "Kafka to delete the segments " + which,
+                () -> assertThat(liveRows(topic).stream().filter(goes).count())
+                        .as("the segments that are left")
+                        .isZero());
+        // The cycle may move the offset after its last deletion, or leave that to the next cycle.
+        int cycles = calls(topic).of(Kind.LIST).size();
+        prepare(
+                "let retention run on",
+                () -> eventually(
+                        "two more cycles",
+                        () -> assertThat(calls(topic).of(Kind.LIST).size() - cycles)
+                                .isGreaterThan(1)));
         assertThat(topic.offsets(0).start())
-                .as("the log start offset after Kafka has deleted the segments before offset %d", goneBefore)
+                .as("the log start offset after Kafka has deleted the segments %s", which)
                 .isEqualTo(start);
     }
 
@@ -187,24 +252,52 @@ abstract class TaskScenarios extends KafkaScenarios {
         }
     }
 
+    /** From offset 300 on, the first epoch has no segments left, so Kafka has to go on to the second. */
+    @ParameterizedTest
+    @CsvSource({"COPY_SEGMENT_FINISHED, 300", "COPY_SEGMENT_STARTED, 100", "DELETE_SEGMENT_STARTED, 100"})
+    void startsTheLogAtTheFirstListedSegment(SegmentState state, long offset) {
+        TieredTopic topic = inThreeEpochs("headless-" + state);
+        stopRetentionAt(Kind.LIST, topic);
+        SegmentRecord first = segmentAt(offset, topic);
+        removeRowsUpTo(first.startOffset(), topic);
+        add(state, copyOf(first), topic);
+
+        assertThat(startOnceBroker2Copies(topic))
+                .as("the log start offset of a new leader whose first listed segment is in the state %s", state)
+                .isEqualTo(first.startOffset());
+    }
+
+    /** The plugin hides the rest of the segments from the copy task, but Kafka still learns the highest tiered offset. */
     @Test
-    void startsTheLogAtTheFirstListedSegment() {
-        TieredTopic topic = tiered("headless", 1);
-        addReplicaOnBroker2(topic);
-        List<SegmentRecord> rows = liveRows(topic);
-        setState(SegmentState.DELETE_SEGMENT_STARTED, rows.subList(0, 3), topic);
-        setState(SegmentState.DELETE_SEGMENT_FINISHED, rows.subList(0, 3), topic);
+    void keepsItsStartAfterAnInterruptedDeletion() {
+        TieredTopic topic = inThreeEpochs(keptOnDisk("interrupted", 1, 2));
+        stopRetentionAt(Kind.LIST, topic);
+        removeRowsUpTo(300, topic);
+        setState(SegmentState.DELETE_SEGMENT_STARTED, liveRows(topic), topic);
 
-        elect(2, topic);
-        write(topic, 100);
-        awaitCall(topic, 2, Kind.COPY_SEGMENT_STARTED);
+        assertThat(startOnceBroker2Copies(topic))
+                .as("the log start offset of a new leader that has all records on disk, and finds no tiered segment")
+                .isZero();
+    }
 
-        assertThat(topic.offsets(0).start())
-                .as("the log start offset after a new leader has begun to copy")
-                .isEqualTo(rows.get(3).startOffset());
+    private void removeRowsUpTo(long offset, TieredTopic topic) {
+        List<SegmentRecord> rows = liveRows(topic).stream()
+                .filter(row -> row.startOffset() <= offset)
+                .toList();
+        setState(SegmentState.DELETE_SEGMENT_STARTED, rows, topic);
+        setState(SegmentState.DELETE_SEGMENT_FINISHED, rows, topic);
+    }
+
+    private long startOnceBroker2Copies(TieredTopic topic) {
         assertThat(calls(topic).of(Kind.LIST))
-                .as("the lists of the whole partition, which the plugin does not shorten for the copy task")
+                .withFailMessage(
+                        "the copy task has listed the whole partition, but the plugin protects only its lists of epochs")
                 .noneMatch(call -> call.threadKind() == BrokerThread.COPY);
+        elect(2, topic);
+        uploadMore(topic);
+        // A second run of the copy task shows if Kafka looks for the start again, now that a segment is finished.
+        uploadMore(topic);
+        return topic.offsets(0).start();
     }
 
     @Test
@@ -225,13 +318,14 @@ abstract class TaskScenarios extends KafkaScenarios {
     @ParameterizedTest
     @EnumSource
     void deletesInTheOrderOfTheList(Ending ending) {
-        TieredTopic topic = tiered("ordered-" + ending, 1);
+        TieredTopic topic = inThreeEpochs("ordered-" + ending);
+        stopRetentionAt(Kind.LIST_EPOCH, topic);
+        addFailedUploads(SegmentState.COPY_SEGMENT_STARTED, topic);
+        addFailedUploads(SegmentState.DELETE_SEGMENT_STARTED, topic);
+        uploadMore(topic);
 
         ending.bringAbout(topic);
-        prepare(
-                "make Kafka delete a partition",
-                () -> eventually(
-                        "all segments to go", () -> assertThat(liveRows(topic)).isEmpty()));
+        awaitNoSegments(topic);
 
         String deleter = calls(topic).of(Kind.DELETE_SEGMENT_STARTED).get(0).thread();
         Optional<String> listed = calls(topic).of(Kind.END_OF_LIST).stream()
@@ -240,7 +334,9 @@ abstract class TaskScenarios extends KafkaScenarios {
                 .reduce((earlier, later) -> later);
         for (Kind update : List.of(Kind.DELETE_SEGMENT_STARTED, Kind.DELETE_SEGMENT_FINISHED)) {
             assertThat(calls(topic).of(update).stream().map(Call::detail).collect(Collectors.joining(" ")))
-                    .as("the order of the updates to %s, compared with that of the list", update)
+                    .withFailMessage(
+                            "when it deleted a partition, Kafka did not send %s for each segment in the order of the plugin's list",
+                            update.words)
                     .isEqualTo(listed.orElse("no list"));
         }
     }
@@ -257,8 +353,10 @@ abstract class TaskScenarios extends KafkaScenarios {
 
         for (Kind update : updates) {
             eventually(
-                    "Kafka to report all segments as " + update + " while none of these updates is complete",
-                    () -> assertThat(calls(topic).of(update).size()).isEqualTo(segments));
+                    "Kafka to send " + update.words + " for all segments before it waits for an answer",
+                    () -> assertThat(calls(topic).of(update).size())
+                            .as("the reports")
+                            .isEqualTo(segments));
             assertThat(calls(topic).of(Kind.STOP))
                     .as("the calls of onStopPartitions before the deletion has ended")
                     .isEmpty();

@@ -8,11 +8,16 @@ import dev.shelfmark.compat.broker.Call.Kind;
 import dev.shelfmark.compat.remote.StorageControl;
 import dev.shelfmark.compat.remote.StoragePoint;
 import dev.shelfmark.plugin.broker.BrokerThread;
+import dev.shelfmark.store.SegmentState;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartitionReplica;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -22,6 +27,9 @@ abstract class ThreadScenarios extends KafkaScenarios {
     private static final Kind[] CHANGES = {
         Kind.COPY_SEGMENT_STARTED, Kind.COPY_SEGMENT_FINISHED, Kind.DELETE_SEGMENT_STARTED, Kind.DELETE_SEGMENT_FINISHED
     };
+
+    /** Older versions ignore this setting. */
+    private static final String SKIP_TIERED_RECORDS = "follower.fetch.last.tiered.offset.enable";
 
     ThreadScenarios(ClusterUnderTest shared) {
         super(shared);
@@ -37,12 +45,14 @@ abstract class ThreadScenarios extends KafkaScenarios {
                 BrokerThread.REMOTE_READER, calls(topic).of(broker(1), Kind.LOOKUP),
                 BrokerThread.FOLLOWER, calls(topic).of(broker(2), Kind.HIGHEST_OFFSET),
                 BrokerThread.METADATA, calls(topic).of(Kind.ANNOUNCE));
-        assertThat(callsByTask.values()).noneMatch(List::isEmpty);
+        assertThat(callsByTask.values())
+                .withFailMessage("one of Kafka's tasks has never called the plugin")
+                .noneMatch(List::isEmpty);
         assertThat(callsByTask.entrySet().stream()
                         .flatMap(task -> task.getValue().stream()
                                 .filter(call -> call.threadKind() != task.getKey())
                                 .limit(1)
-                                .map(call -> call + " counts as " + call.threadKind() + ", not as " + task.getKey())))
+                                .map(Call::toString)))
                 .as("the calls whose task the plugin does not recognise by the thread's name")
                 .isEmpty();
     }
@@ -53,10 +63,54 @@ abstract class ThreadScenarios extends KafkaScenarios {
 
         addReplicaOnBroker2(topic);
 
-        assertThat(calls(topic).of(broker(2), Kind.LOOKUP))
-                .as("the lookups of a new replica, for which BrokerThread.mayStartAReplica must hold")
-                .isNotEmpty()
-                .allMatch(call -> call.threadKind() == BrokerThread.OTHER, "on a thread whose name we do not know");
+        assertStartsOnAnotherThread(topic, "a new replica");
+    }
+
+    /** Kafka has three more occasions to start a log from the remote tier. They share a test because each needs a restart. */
+    @Test
+    void rebuildsAReplicaOnAnotherThread() throws IOException {
+        TieredTopic behind = inThreeEpochs("behind");
+        TieredTopic moved = tiered("other-disk", 2);
+        TieredTopic shortcut = tiered("shortcut", 1);
+        Broker broker = broker(2);
+        stop(broker);
+        write(behind, 200);
+        shared.awaitTiered(behind);
+        Path disk = formattedLike(broker.data());
+        broker.configure("log.dirs", broker.data() + "," + disk);
+        broker.configure(SKIP_TIERED_RECORDS, "true");
+        try {
+            shared.withAllBrokers();
+            prepare("let a replica catch up", () -> behind.awaitInSync(0, Set.of(1, 2)));
+            assertStartsOnAnotherThread(behind, "a replica that had fallen behind");
+
+            addReplicaOnBroker2(shortcut);
+            assertStartsOnAnotherThread(shortcut, "a new replica with " + SKIP_TIERED_RECORDS);
+
+            var move = Map.of(new TopicPartitionReplica(moved.name(), 0, 2), disk.toString());
+            prepare("move a log to another disk", () -> {
+                Kafka.answer(shared.cluster().admin().alterReplicaLogDirs(move).all(), "moving a log");
+                eventually(
+                        "the log to arrive",
+                        () -> assertThat(disk.resolve(moved.partition(0).toString()))
+                                .exists());
+            });
+            assertStartsOnAnotherThread(moved, "a replica in another log directory");
+        } finally {
+            broker.configure("log.dirs", broker.data().toString());
+            broker.unset(SKIP_TIERED_RECORDS);
+            stop(broker);
+        }
+    }
+
+    private void assertStartsOnAnotherThread(TieredTopic topic, String replica) {
+        List<Call> lookups = calls(topic).of(broker(2), Kind.LOOKUP);
+        assertThat(lookups)
+                .withFailMessage("Kafka has started %s without looking up a segment", replica)
+                .isNotEmpty();
+        assertThat(distinct(lookups.stream().filter(call -> call.threadKind() != BrokerThread.OTHER)))
+                .as("the calls that start %s on a thread that the plugin knows from another task", replica)
+                .isEmpty();
     }
 
     @Test
@@ -85,18 +139,36 @@ abstract class ThreadScenarios extends KafkaScenarios {
     @ParameterizedTest
     @EnumSource
     void deletesPartitionsWhereItAnnounces(Ending ending) {
-        TieredTopic topic = tiered("ended-" + ending, 1);
+        TieredTopic topic = inThreeEpochs(keptOnDisk("ended-" + ending, 1, 2));
+        addFailedUploads(SegmentState.COPY_SEGMENT_STARTED, topic);
+        StorageControl storage = broker(1).storage().of(topic.name());
+        storage.pauseAt(StoragePoint.AFTER_COPY);
+        try {
+            write(topic, 100);
+            prepare(
+                    "hold up an upload",
+                    () -> eventually(
+                            "the upload to begin",
+                            () -> assertThat(storage.reached(StoragePoint.AFTER_COPY))
+                                    .isTrue()));
 
-        ending.bringAbout(topic);
+            ending.bringAbout(topic);
 
-        for (Kind update : List.of(Kind.DELETE_SEGMENT_STARTED, Kind.DELETE_SEGMENT_FINISHED)) {
-            awaitCall(topic, 1, update);
-            assertThat(calls(topic).of(Kind.ANNOUNCE, update).stream()
-                            .map(Call::thread)
-                            .distinct())
-                    .as("the threads that announce leaderships and report a deleted partition's segments as %s", update)
-                    .hasSize(1);
+            awaitNoSegments(topic);
+        } finally {
+            storage.release(StoragePoint.AFTER_COPY);
         }
+        Set<String> announcers = announcers(topic);
+        assertThat(calls(topic).of(broker(1), Kind.ANNOUNCE).stream()
+                        .map(Call::thread)
+                        .distinct()
+                        .count())
+                .as("the number of a broker's threads that announce leaderships")
+                .isOne();
+        assertThat(distinct(calls(topic).of(Kind.DELETE_SEGMENT_STARTED, Kind.DELETE_SEGMENT_FINISHED).stream()
+                        .filter(call -> !announcers.contains(call.thread()))))
+                .as("the calls that delete a partition on a thread that does not announce leaderships")
+                .isEmpty();
     }
 
     @Test
@@ -109,7 +181,8 @@ abstract class ThreadScenarios extends KafkaScenarios {
             write(topic, 200);
             eventually(
                     "a second attempt",
-                    () -> assertThat(calls(topic).of(Kind.COPY_SEGMENT_STARTED)).hasSizeGreaterThan(uploads + 1));
+                    () -> assertThat(calls(topic).of(Kind.COPY_SEGMENT_STARTED).size())
+                            .isGreaterThan(uploads + 1));
             elect(2, topic);
             awaitCall(topic, 2, Kind.COPY_SEGMENT_FINISHED);
             topic.moveTo(0, List.of(2));
@@ -117,8 +190,81 @@ abstract class ThreadScenarios extends KafkaScenarios {
             awaitCall(topic, 2, Kind.DELETE_SEGMENT_FINISHED);
         });
 
-        Set<String> announcers =
-                calls(topic).of(Kind.ANNOUNCE).stream().map(Call::thread).collect(Collectors.toSet());
+        assertChangesNothingWhereItAnnounces(topic);
+    }
+
+    /** The ways in which the announcing thread cancels a leader's tasks, while the segments are to stay. */
+    enum Interruption {
+        ELECTION,
+        REASSIGNMENT,
+        COPYING_DISABLED,
+        SHUTDOWN
+    }
+
+    /** An upload and a deletion are under way, which the old leader might abort, or the new one clear away. */
+    @ParameterizedTest
+    @EnumSource
+    void abortsNothingWhereItAnnounces(Interruption interruption) {
+        TieredTopic topic = tiered("busy-" + interruption, 1, 2);
+        StorageControl storage = broker(1).storage().of(topic.name());
+        List<StoragePoint> points = List.of(StoragePoint.AFTER_COPY, StoragePoint.BEFORE_DELETE);
+        points.forEach(storage::pauseAt);
+        Runnable release = () -> points.forEach(storage::release);
+        try {
+            write(topic, 100);
+            deleteRecordsBefore(200, topic);
+            prepare(
+                    "hold up an upload and a deletion",
+                    () -> eventually("both to begin", () -> assertThat(points).allMatch(storage::reached)));
+
+            prepare("interrupt a leader's tasks", () -> interrupt(interruption, topic, release));
+        } finally {
+            release.run();
+            // If the announcing thread has got stuck in the paused storage, this is the reason to report.
+            assertChangesNothingWhereItAnnounces(topic);
+        }
+
+        uploadMore(topic);
+        assertChangesNothingWhereItAnnounces(topic);
+    }
+
+    /** Returns once broker 1 has acted on the interruption. */
+    private void interrupt(Interruption interruption, TieredTopic topic, Runnable releaseStorage) {
+        switch (interruption) {
+            case ELECTION -> {
+                elect(2, topic);
+                awaitMetadataOnBroker1(topic);
+            }
+            case REASSIGNMENT -> {
+                topic.moveTo(0, List.of(2));
+                awaitMetadataOnBroker1(topic);
+            }
+            case COPYING_DISABLED -> {
+                disableCopying(topic);
+                awaitMetadataOnBroker1(topic);
+                topic.configure("remote.log.copy.disable", "false");
+            }
+            case SHUTDOWN -> {
+                Future<?> shutdown = inBackground(broker(1)::stop);
+                awaitCall(topic, 2, Kind.COPY_SEGMENT_FINISHED);
+                // The broker would otherwise wait for its paused threads.
+                releaseStorage.run();
+                Kafka.answer(shutdown, "stopping broker 1");
+            }
+        }
+    }
+
+    /** A broker applies changes in their order, so it has applied all earlier ones when it announces a new topic. */
+    private void awaitMetadataOnBroker1(TieredTopic changed) {
+        awaitCall(shared.create(TopicSpec.named("after-" + changed.name(), 1)), 1, Kind.ANNOUNCE);
+    }
+
+    private Set<String> announcers(TieredTopic topic) {
+        return calls(topic).of(Kind.ANNOUNCE).stream().map(Call::thread).collect(Collectors.toSet());
+    }
+
+    private void assertChangesNothingWhereItAnnounces(TieredTopic topic) {
+        Set<String> announcers = announcers(topic);
         assertThat(distinct(calls(topic).of(CHANGES).stream()
                         .filter(call ->
                                 announcers.contains(call.thread()) || call.threadKind() == BrokerThread.METADATA)))
