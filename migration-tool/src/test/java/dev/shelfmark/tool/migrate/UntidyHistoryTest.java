@@ -17,6 +17,7 @@ import dev.shelfmark.tool.Shell.Result;
 import dev.shelfmark.tool.check.TieredCluster;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
+import dev.shelfmark.tool.support.kafka.ReadProbe;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -52,6 +53,8 @@ final class UntidyHistoryTest extends TieredCluster {
     UntidyHistoryTest(@TempDir Path directory) throws IOException {
         super(directory);
         brokers.time = Shell.NOW;
+        shell.brokers.probeResults =
+                probed -> state() == ClusterState.RECOVERING ? ReadProbe.Result.NOT_READY : ReadProbe.Result.READ;
         shell.configure("kafka.bootstrap.servers=broker:9092");
     }
 
