@@ -20,6 +20,7 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
@@ -332,6 +333,26 @@ abstract class RepairContract extends StoreContract {
 
         assertThat(listed()).containsExactly(0L, 100L, 200L);
         assertThat(store().listing().segments(key, Kept.LIVE)).allMatch(row -> row.sizeInBytes() == 1000);
+    }
+
+    /** For stores whose harness can damage a row. The bucket is a copy's, which has another segment at offset 100. */
+    final void looksPastAnUnreadableRow() throws IOException {
+        SegmentRecord unreadable = row(upload(segment(0)));
+        row(segment(100));
+        SegmentRecord ofCopy = upload(segment(100));
+        ((CorruptibleHarness) harness()).corruptSegmentState(key, unreadable.segmentId());
+        close();
+        PartitionSummary before = store().listing().summary(key);
+
+        String refusal = run(
+                1,
+                "repair CONFIG --yes --unknown-topics --rewrite --trust-bucket --cluster=" + key.clusterId()
+                        + " --bucket " + directory.resolve("bucket"));
+
+        assertThat(store().listing().summary(key)).isEqualTo(before);
+        assertThat(refusal).contains("add --retire", "No row was changed");
+        repair(0, " --rewrite --trust-bucket");
+        assertThat(catalogue().lookup(key, 2, 100, SegmentRecord::segmentId)).contains(ofCopy.segmentId());
     }
 
     /** For stores whose harness can damage a summary. The first partition has no objects. */

@@ -29,6 +29,11 @@ final class RepairTest {
         }
 
         @Test
+        void anUnreadableRowDoesNotHideAMissingObject() throws IOException {
+            looksPastAnUnreadableRow();
+        }
+
+        @Test
         void unreadableSummariesAreRewritten() throws IOException {
             rewritesUnreadableSummaries();
         }
@@ -55,6 +60,11 @@ final class RepairTest {
         @Tag("long-commands")
         void wrongRowsAreRewritten() throws IOException {
             rewritesWrongRows();
+        }
+
+        @Test
+        void anUnreadableRowDoesNotHideAMissingObject() throws IOException {
+            looksPastAnUnreadableRow();
         }
 
         @Test

@@ -57,7 +57,8 @@ record OfflineRepair(
                 + " read tiered data");
         Optional<String> why = reasonToStayPaused(plan, leaderless);
         if (why.isPresent()) {
-            throw CommandException.refused("tiered storage would remain paused: " + why.get());
+            String aboutRows = plan.hasRowsToGiveUp() ? ". Until then, no row would be changed" : "";
+            throw CommandException.refused("tiered storage would remain paused: " + why.get() + aboutRows);
         }
         return report(plan, quarantinesOf(leaderless));
     }
@@ -83,7 +84,7 @@ record OfflineRepair(
             awaitBrokers(recovery, brokers);
             requireNoWorkingCopy(recovery, brokers);
             Set<PartitionKey> leaderless = leaderlessPartitions();
-            if (!wasReady && !checker.topics().listed().isEmpty()) {
+            if (!wasReady) {
                 requireNoRowsToGiveUp(CheckScope.pausedExcept(leaderless));
             }
             plan = repairRows(recovery, leaderless);
@@ -101,6 +102,7 @@ record OfflineRepair(
 
     private void recoverAndStayPaused() {
         try (Recovery recovery = pauseTiering()) {
+            requireNoRowsToGiveUp(CheckScope.pausedExcept(Set.of()));
             repairRows(recovery, Set.of());
             recovery.markRecovered();
         }
@@ -133,6 +135,9 @@ record OfflineRepair(
      * Refusing before the first write costs nothing, because tiered storage could not resume in any case.
      */
     private void requireNoRowsToGiveUp(CheckScope scope) {
+        if (checker.topics().listed().isEmpty()) {
+            return;
+        }
         RepairPlan plan = planFor(scope);
         if (plan.hasRowsToGiveUp()) {
             showUnrepaired(scope);

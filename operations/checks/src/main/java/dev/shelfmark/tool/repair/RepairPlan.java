@@ -66,7 +66,7 @@ record RepairPlan(
         if (hasRowsToGiveUp()) {
             return Optional.of(
                     "consumers would get stuck at segments that they cannot read. First " + ClusterIdentity.CHECK_FIRST
-                            + ". Then restore the missing objects, or add --retire to give up their records");
+                            + ". Then restore the missing objects or disks, or add --retire to give up their records");
         }
         if (summary.omitted(Unexamined.PARTITIONS)) {
             return Optional.of(omissions);
@@ -133,8 +133,8 @@ record RepairPlan(
             }
             if (findings.stream()
                     .anyMatch(finding -> finding.cause() == FindingCause.UNREADABLE_ROW && policy.rewrites(finding))) {
-                // Ignore the partition's other findings, because gaps are expected until its unreadable rows are
-                // rewritten.
+                // Gaps are expected until the unreadable rows are rewritten, but that cures no other row.
+                findings.stream().filter(policy::needsRetireOption).forEach(this::addRemaining);
                 return;
             }
             findings.stream()

@@ -118,6 +118,21 @@ final class PlainRepairTest extends TieredCluster {
         assertThat(idle.summary().version()).isZero();
     }
 
+    @Test
+    void aRecoveryWithoutBrokersAddsNoneEither() {
+        live.subList(0, 2).forEach(this::upload);
+        SegmentRecord ofCopy = upload(segment(200, 349));
+        makeTheRepairPause(Paused.THE_CLUSTER);
+        String repair = "repair --trust-bucket --unknown-topics --cluster " + Shell.CLUSTER;
+
+        assertThat(offline(repair + " --yes").exits(1).err()).contains("No row was changed");
+        assertThat(state(ofCopy)).isNull();
+        assertThat(offline(repair).exits(1).err()).contains("Until then, no row would be changed");
+
+        offline(repair + " --yes --retire orders").exits(0);
+        assertThat(state(ofCopy)).as("once the operator has decided").isEqualTo(COPY_SEGMENT_FINISHED);
+    }
+
     /** No rule proposes this today, so the commands cannot show that the policy would stop a new one. */
     @ParameterizedTest
     @EnumSource

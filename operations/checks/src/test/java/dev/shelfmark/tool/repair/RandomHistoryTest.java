@@ -95,20 +95,28 @@ final class RandomHistoryTest {
         history.play(STEPS / 2);
         Backup original = cluster.catalogue.backup();
 
-        recoverFrom(older);
+        boolean lacksObjects = recoverFrom(older).contains(FindingType.MISSING_OBJECT);
 
-        Backup recovered = cluster.catalogue.backup();
-        assertThat(finishedRows(recovered)).containsAll(finishedRows(original));
-        assertThat(recovered.rows())
+        assertThat(cluster.catalogue.backup().rows())
                 .as("only unfinished uploads may change")
                 .containsAllEntriesOf(Maps.filterValues(older.rows(), row -> row.state() != COPY_SEGMENT_STARTED));
+        // Without brokers, segments that have expired since the backup look like those that a copy's bucket lacks.
+        if (lacksObjects) {
+            assertThat(cluster.catalogue.backup()).isEqualTo(older);
+            repair(" --retire *");
+        }
+        assertThat(finishedRows(cluster.catalogue.backup())).containsAll(finishedRows(original));
     }
 
     /** Restores a backup, repairs it without brokers, and returns what the repair has found. */
     private List<FindingType> recoverFrom(Backup backup) {
         cluster.restore(backup, ClusterState.RECOVERING);
+        return repair("");
+    }
+
+    private List<FindingType> repair(String more) {
         Result result = cluster.runWithoutBrokers(
-                "repair --yes --wait 0s --compare --unknown-topics --cluster " + Shell.CLUSTER);
+                "repair --yes --wait 0s --compare --unknown-topics --cluster " + Shell.CLUSTER + more);
         assertThat(result.exit()).as(result.err()).isIn(0, 1);
         return result.values("kind").stream().map(FindingType::valueOf).toList();
     }
