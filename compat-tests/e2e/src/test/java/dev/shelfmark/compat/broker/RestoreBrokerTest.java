@@ -36,9 +36,12 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -501,9 +504,11 @@ class RestoreBrokerTest {
             lost.loseDisks();
             lost.copyDirectories();
             lost.startNodes();
+            createMetadataTopicThatExpires(cluster);
             old.start();
             try {
-                lost.run(Step.FINISH).exits(0);
+                assertThat(lost.run(Step.FINISH).exits(0).output())
+                        .containsIgnoringWhitespaces("the cutover marker will not last", "retention.ms=604800000");
                 assertOneMarkerInEachPartition(cluster);
                 write(Map.of("bootstrap.servers", "127.0.0.1:" + oldPort), partition, 3_000);
                 Awaitility.await("the old broker to stay closed")
@@ -688,5 +693,20 @@ class RestoreBrokerTest {
             assertThat(CutoverMarker.count(kafka, topic)).isEqualTo(MetadataTopic.DEFAULT_PARTITIONS);
             assertThat(topic.records()).isEqualTo(MetadataTopic.DEFAULT_PARTITIONS);
         }
+    }
+
+    private static void createMetadataTopicThatExpires(TestCluster cluster) {
+        NewTopic topic = new NewTopic(MetadataTopic.NAME, MetadataTopic.DEFAULT_PARTITIONS, (short) 1)
+                .configs(Map.of("retention.ms", "604800000"));
+        Kafka.answer(cluster.admin().createTopics(List.of(topic)).all(), "creating " + topic.name());
+        Map<TopicPartition, OffsetSpec> ends = IntStream.range(0, topic.numPartitions())
+                .boxed()
+                .collect(Collectors.toMap(
+                        partition -> new TopicPartition(topic.name(), partition), partition -> OffsetSpec.latest()));
+        Awaitility.await("the leaders of " + topic.name())
+                .atMost(LIMIT)
+                .ignoreExceptions()
+                .untilAsserted(
+                        () -> Kafka.answer(cluster.admin().listOffsets(ends).all(), "listing offsets"));
     }
 }
