@@ -1,5 +1,6 @@
 package dev.shelfmark.compat.broker;
 
+import static dev.shelfmark.compat.broker.SingleBroker.stays;
 import static dev.shelfmark.compat.versions.NotTested.prepare;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -168,11 +169,38 @@ abstract class ErrorScenarios extends KafkaScenarios {
         assertWaitsAndSucceeds(topic, 2, Kind.LOOKUP, inBackground(() -> topic.moveTo(0, List.of(1, 2))));
     }
 
+    /** Kafka must not take "not ready" for "nothing is tiered" either. */
+    @Test
+    void everybodyWaitsUntilThePartitionIsReady() {
+        TieredTopic topic = shared.create(TopicSpec.named("unready", 1));
+        try (Ledger ledger = new Ledger(topic, 0)) {
+            write(ledger, RECORDS);
+            shared.awaitTiered(topic);
+            List<Kind> reads = List.of(Kind.IS_READY, Kind.LOOKUP, Kind.LIST, Kind.LIST_EPOCH, Kind.HIGHEST_OFFSET);
+            reads.forEach(calls(topic)::refuse);
+
+            Map<String, Future<?>> requests = Map.of(
+                    "adding a replica", inBackground(() -> topic.moveTo(0, List.of(1, 2))),
+                    "reading tiered records", inBackground(ledger::verify),
+                    "searching by time", inBackground(() -> firstOffsetByTime(topic)));
+
+            awaitCall(topic, 2, Kind.ANNOUNCE);
+            stays(
+                    "Kafka to wait until the plugin is ready",
+                    () -> requests.forEach((what, request) -> assertThat(request.isDone())
+                            .withFailMessage("%s has ended without the plugin's answer", what)
+                            .isFalse()));
+            reads.forEach(calls(topic)::release);
+            requests.forEach((what, request) -> Kafka.answer(request, "after the plugin had become ready, " + what));
+        }
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"COPY_SEGMENT_STARTED", "COPY_SEGMENT_FINISHED"})
     void anUploadCountsOnlyOnceItIsRecorded(Kind write) {
         TieredTopic topic = tiered("unrecorded-" + write, 1);
         long next = topic.offsets(0).localStart();
+        int segments = topic.remoteSegments(0).size();
         calls(topic).refuse(write, next);
 
         write(topic, 200);
@@ -184,6 +212,13 @@ abstract class ErrorScenarios extends KafkaScenarios {
                 () -> assertThat(topic.offsets(0))
                         .as("the offsets while %s fails for the segment at offset %d", write.words, next)
                         .isEqualTo(new TierOffsets(0, next, next - 1, RECORDS + 200)));
+        if (write == Kind.COPY_SEGMENT_FINISHED) {
+            // If only the database's answer was lost, the segment is finished, and followers rely on it.
+            assertThat(topic.remoteSegments(0))
+                    .withFailMessage(
+                            "Kafka has deleted an upload's objects although the plugin may have recorded its end")
+                    .hasSizeGreaterThanOrEqualTo(segments + ATTEMPTS);
+        }
     }
 
     /** Retention has one path for the epoch in which the log starts, and takes another for earlier epochs afterwards. */
@@ -236,7 +271,8 @@ abstract class ErrorScenarios extends KafkaScenarios {
         awaitRetries(topic, broker, refused, () -> {
             if (work.isDone()) {
                 Kafka.answer(work, "after an error in " + refused.words + ", the client's request");
-                throw new AssertionError("the client's request has succeeded although " + refused.words + " fails");
+                throw new AssertionError(
+                        "Kafka has answered a client or started a replica although " + refused.words + " fails");
             }
         });
         calls(topic).release(refused);

@@ -93,8 +93,9 @@ final class OwnManagerBrokerTest {
                         .until(() -> refusals(broker) > earlierRefusals || readsTieredRecords(ledger));
 
                 assertStopsReading(broker);
+                int reports = GoldenTopics.records(own.cluster()).size();
                 // A new partition makes the manager reconsider what it has to read.
-                own.create(TopicSpec.named("later", 1));
+                KafkaScenarios.write(own.create(TopicSpec.named("later", 1)), RECORDS);
                 Awaitility.await("the broker to leave its tiered records alone after the cutover marker")
                         .during(PATIENCE)
                         .atMost(PATIENCE.multipliedBy(2))
@@ -107,8 +108,12 @@ final class OwnManagerBrokerTest {
                                     .withFailMessage("the broker has uploaded or deleted segments")
                                     .isEqualTo(objects);
                         });
+                assertThat(GoldenTopics.records(own.cluster()))
+                        .withFailMessage(
+                                "Kafka's own manager has become ready after the cutover marker, and has written to its topic")
+                        .hasSize(reports);
                 explained(
-                        "Kafka's own manager answers consumers from its outdated metadata after the cutover marker",
+                        "after the cutover marker, Kafka's own manager does not keep consumers of tiered records waiting",
                         () -> assertThat(ledger.attempt(0, Duration.ofSeconds(10)))
                                 .isZero());
                 assertStopsReading(broker);

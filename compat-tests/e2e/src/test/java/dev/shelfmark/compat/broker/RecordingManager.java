@@ -71,10 +71,19 @@ public final class RecordingManager extends CatalogueRemoteLogMetadataManager {
         Object subject = subjectOf(kind, id);
         if (log.isRefused(kind, subject)) {
             log.append(kind, subject, Call.REFUSED);
-            return CompletableFuture.failedFuture(new RemoteStorageException("a test has refused this write"));
+            return failingLater();
         }
         log.append(kind, subject, id.id().toString());
         return log.isHeld(kind) ? write.get().thenCompose(written -> released(log, kind)) : write.get();
+    }
+
+    /** A database takes time to fail, so only a Kafka that waits for the answer learns of the failure. */
+    private static CompletableFuture<Void> failingLater() {
+        CompletableFuture<Void> answer = new CompletableFuture<>();
+        CompletableFuture.delayedExecutor(300, MILLISECONDS)
+                .execute(() ->
+                        answer.completeExceptionally(new RemoteStorageException("a test has refused this write")));
+        return answer;
     }
 
     /** An upload goes by its start offset, because each attempt has a new id. */
@@ -163,8 +172,9 @@ public final class RecordingManager extends CatalogueRemoteLogMetadataManager {
 
     @Override
     public boolean isReady(TopicIdPartition partition) {
-        logOf(partition).append(Kind.IS_READY, "");
-        return super.isReady(partition);
+        CallLog log = logOf(partition);
+        log.append(Kind.IS_READY, "");
+        return !log.isRefused(Kind.IS_READY, "") && super.isReady(partition);
     }
 
     private CallLog logOf(TopicIdPartition partition) {

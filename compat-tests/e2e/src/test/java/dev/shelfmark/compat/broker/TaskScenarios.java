@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** In which order Kafka's tasks call the plugin, and what they make of its lists. */
 abstract class TaskScenarios extends KafkaScenarios {
@@ -98,9 +99,17 @@ abstract class TaskScenarios extends KafkaScenarios {
         addFailedUploads(SegmentState.COPY_SEGMENT_STARTED, topic);
 
         for (long start : List.of(FIRST_RECENT_RECORD, SECOND_EPOCH + 10, THIRD_EPOCH + 70)) {
-            deleteRecordsBefore(start, topic);
-            assertStartsAtOnceTheyAreGone(start, topic, "below the log start offset", row -> row.endOffset() < start);
+            assertKeepsTheNewStart(start, topic);
         }
+
+        // Without a copy task, retention is the only task that could look for the log's start.
+        disableCopying(topic);
+        assertKeepsTheNewStart(THIRD_EPOCH + 130, topic);
+    }
+
+    private void assertKeepsTheNewStart(long start, TieredTopic topic) {
+        deleteRecordsBefore(start, topic);
+        assertStartsAtOnceTheyAreGone(start, topic, "below the log start offset", row -> row.endOffset() < start);
     }
 
     /**
@@ -300,11 +309,19 @@ abstract class TaskScenarios extends KafkaScenarios {
         return topic.offsets(0).start();
     }
 
-    @Test
-    void keepsItsStartIfNothingIsListed() {
-        TieredTopic topic = shared.create(keptOnDisk("late", 1).with("remote.storage.enable", "false"));
+    /** The plugin hides what is left from an earlier time of tiering, but only from the copy task. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void keepsItsStartIfNothingIsListed(boolean hasLeftover) {
+        TieredTopic topic = shared.create(keptOnDisk("late-" + hasLeftover, 1).with("remote.storage.enable", "false"));
         write(topic, RECORDS);
         deleteRecordsBefore(100, topic);
+        if (hasLeftover) {
+            // Retention would otherwise finish the deletion.
+            calls(topic).refuse(Kind.DELETE_SEGMENT_STARTED);
+            var leftover = SegmentRecord.builder(UUID.randomUUID(), 300, 350, LeaderEpochs.of(0, 300));
+            add(SegmentState.DELETE_SEGMENT_STARTED, leftover.maxTimestampMs(System.currentTimeMillis()), topic);
+        }
 
         topic.configure("remote.storage.enable", "true");
 

@@ -145,12 +145,7 @@ abstract class ThreadScenarios extends KafkaScenarios {
         storage.pauseAt(StoragePoint.AFTER_COPY);
         try {
             write(topic, 100);
-            prepare(
-                    "hold up an upload",
-                    () -> eventually(
-                            "the upload to begin",
-                            () -> assertThat(storage.reached(StoragePoint.AFTER_COPY))
-                                    .isTrue()));
+            awaitHeldUp("an upload", storage, StoragePoint.AFTER_COPY);
 
             ending.bringAbout(topic);
 
@@ -213,9 +208,8 @@ abstract class ThreadScenarios extends KafkaScenarios {
         try {
             write(topic, 100);
             deleteRecordsBefore(200, topic);
-            prepare(
-                    "hold up an upload and a deletion",
-                    () -> eventually("both to begin", () -> assertThat(points).allMatch(storage::reached)));
+            awaitHeldUp("an upload", storage, StoragePoint.AFTER_COPY);
+            awaitHeldUp("a deletion", storage, StoragePoint.BEFORE_DELETE);
 
             prepare("interrupt a leader's tasks", () -> interrupt(interruption, topic, release));
         } finally {
@@ -224,8 +218,24 @@ abstract class ThreadScenarios extends KafkaScenarios {
             assertChangesNothingWhereItAnnounces(topic);
         }
 
+        // The interrupted upload may have finished after all, but broker 1 should find an unfinished one when it
+        // returns.
+        add(SegmentState.COPY_SEGMENT_STARTED, copyOf(segmentAt(400, topic)).brokerId(1), topic);
+        uploadMore(topic);
+        shared.withAllBrokers();
+        elect(1, topic);
         uploadMore(topic);
         assertChangesNothingWhereItAnnounces(topic);
+    }
+
+    private static void awaitHeldUp(String work, StorageControl storage, StoragePoint point) {
+        prepare(
+                "hold up " + work,
+                () -> eventually(
+                        work + " to begin",
+                        () -> assertThat(storage.reached(point))
+                                .withFailMessage("Kafka has not called the remote storage")
+                                .isTrue()));
     }
 
     /** Returns once broker 1 has acted on the interruption. */
