@@ -20,7 +20,6 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
@@ -335,21 +334,33 @@ abstract class RepairContract extends StoreContract {
         assertThat(store().listing().segments(key, Kept.LIVE)).allMatch(row -> row.sizeInBytes() == 1000);
     }
 
+    enum Damage {
+        UNREADABLE_ROW,
+        UNREADABLE_SUMMARY,
+        LOST_SUMMARY
+    }
+
     /** For stores whose harness can damage a row. The bucket is a copy's, which has another segment at offset 100. */
-    final void looksPastAnUnreadableRow() throws IOException {
-        SegmentRecord unreadable = row(upload(segment(0)));
+    final void findsAMissingObjectDespite(Damage damage) throws IOException {
+        SegmentRecord first = row(upload(segment(0)));
         row(segment(100));
         SegmentRecord ofCopy = upload(segment(100));
-        ((CorruptibleHarness) harness()).corruptSegmentState(key, unreadable.segmentId());
+        CorruptibleHarness harness = (CorruptibleHarness) harness();
+        switch (damage) {
+            case UNREADABLE_ROW -> harness.corruptSegmentState(key, first.segmentId());
+            case UNREADABLE_SUMMARY -> harness.corruptSummary(key);
+            case LOST_SUMMARY -> harness.loseSummary(key);
+        }
         close();
-        PartitionSummary before = store().listing().summary(key);
+        AtomicInteger commits = new AtomicInteger();
+        afterCommit = commits::incrementAndGet;
 
         String refusal = run(
                 1,
                 "repair CONFIG --yes --unknown-topics --rewrite --trust-bucket --cluster=" + key.clusterId()
                         + " --bucket " + directory.resolve("bucket"));
 
-        assertThat(store().listing().summary(key)).isEqualTo(before);
+        assertThat(commits).hasValue(0);
         assertThat(refusal).contains("add --retire", "No row was changed");
         repair(0, " --rewrite --trust-bucket");
         assertThat(catalogue().lookup(key, 2, 100, SegmentRecord::segmentId)).contains(ofCopy.segmentId());

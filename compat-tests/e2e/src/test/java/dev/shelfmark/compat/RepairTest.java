@@ -28,9 +28,11 @@ final class RepairTest {
             rewritesWrongRows();
         }
 
-        @Test
-        void anUnreadableRowDoesNotHideAMissingObject() throws IOException {
-            looksPastAnUnreadableRow();
+        /** Here the rows are found through the summary, so losing it leaves an empty partition. */
+        @ParameterizedTest
+        @EnumSource(names = "LOST_SUMMARY", mode = EnumSource.Mode.EXCLUDE)
+        void damageDoesNotHideAMissingObject(Damage damage) throws IOException {
+            findsAMissingObjectDespite(damage);
         }
 
         @Test
@@ -62,9 +64,10 @@ final class RepairTest {
             rewritesWrongRows();
         }
 
-        @Test
-        void anUnreadableRowDoesNotHideAMissingObject() throws IOException {
-            looksPastAnUnreadableRow();
+        @ParameterizedTest
+        @EnumSource
+        void damageDoesNotHideAMissingObject(Damage damage) throws IOException {
+            findsAMissingObjectDespite(damage);
         }
 
         @Test

@@ -132,10 +132,10 @@ record OfflineRepair(
 
     /**
      * If the bucket or the log lacks segments of the catalogue, it may be a copy's, whose own uploads must get no rows.
-     * Refusing before the first write costs nothing, because tiered storage could not resume in any case.
+     * We refuse before the first write, since those segments would keep tiered storage from resuming.
      */
     private void requireNoRowsToGiveUp(CheckScope scope) {
-        if (checker.topics().listed().isEmpty()) {
+        if (checker.topics().listed().isEmpty() && checker.topics().unreadable().isEmpty()) {
             return;
         }
         RepairPlan plan = planFor(scope);

@@ -133,7 +133,7 @@ record RepairPlan(
             }
             if (findings.stream()
                     .anyMatch(finding -> finding.cause() == FindingCause.UNREADABLE_ROW && policy.rewrites(finding))) {
-                // Gaps are expected until the unreadable rows are rewritten, but that cures no other row.
+                // Gaps are expected until the unreadable rows are rewritten, but missing segments may betray a copy.
                 findings.stream().filter(policy::needsRetireOption).forEach(this::addRemaining);
                 return;
             }
