@@ -19,6 +19,7 @@ import dev.shelfmark.tool.migrate.shared.Obstacle.Kind;
 import dev.shelfmark.tool.migrate.strimzi.ManifestChange;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.FileErrors;
+import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.io.IOException;
@@ -142,7 +143,7 @@ final class BrokerFileCheck {
         if (running == null) {
             notTried(
                     "could not be compared with the settings of the running broker " + broker,
-                    "Grant this login DescribeConfigs on the cluster");
+                    "The broker did not answer in time, or hides its settings from this login. " + Acls.ADVICE);
             return;
         }
         ConfigEntry runningClass = running.get(BrokerInstructions.CLASS_NAME);

@@ -3,6 +3,7 @@ package dev.shelfmark.tool.migrate;
 import dev.shelfmark.tool.migrate.importer.EventDecoder;
 import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.tool.migrate.shared.Obstacles;
+import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.MetadataReader;
 import dev.shelfmark.tool.support.kafka.MetadataRecord;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
@@ -18,7 +19,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadata;
 
 /**
- * Finds tiered topics that an ACL hides from this login. If a topic has a DENY rule, brokers silently omit it from
+ * Finds tiered topics that an ACL hides from this login. Brokers silently omit such a topic from
  * every list, so only the events in the metadata topic reveal its name.
  */
 final class HiddenTopics {
@@ -84,11 +85,10 @@ final class HiddenTopics {
         if (names.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(
-                Obstacle.warning(
-                        Obstacle.Kind.HIDDEN_TOPICS,
-                        "an ACL hides tiered topics from this login: " + Obstacles.some(names)
-                                + ". Their metadata is imported, but the command cannot check that every tiered offset has a segment",
-                        "Unless these topics were deleted, allow Describe and DescribeConfigs on them, and remove any DENY rule"));
+        return Optional.of(Obstacle.warning(
+                Obstacle.Kind.HIDDEN_TOPICS,
+                "an ACL hides tiered topics from this login: " + Obstacles.some(names)
+                        + ". Their metadata is imported, but the command cannot check that every tiered offset has a segment",
+                "Ignore this if these topics were deleted. " + Acls.ADVICE));
     }
 }

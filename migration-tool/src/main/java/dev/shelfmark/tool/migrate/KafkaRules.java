@@ -5,6 +5,7 @@ import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.tool.migrate.shared.Obstacle.Kind;
 import dev.shelfmark.tool.migrate.shared.Obstacles;
 import dev.shelfmark.tool.migrate.strimzi.KafkaResource;
+import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
 import dev.shelfmark.tool.support.kafka.ClusterLayout.Partition;
@@ -25,7 +26,6 @@ import org.apache.kafka.common.acl.AclOperation;
 final class KafkaRules {
 
     private static final String TOPIC = "the topic " + MetadataTopic.NAME;
-    private static final String GRANT = "Grant it with kafka-acls.sh, or use another login (--command-config)";
 
     /**
      * The producer's default {@code batch.size}. A rollback fills its batches up to this size. The cutover marker is
@@ -122,7 +122,7 @@ final class KafkaRules {
     }
 
     private static Obstacle lacks(Kind kind, String acl) {
-        return Obstacle.error(kind, "this login lacks " + acl, GRANT);
+        return Obstacle.error(kind, "this login lacks " + acl, Acls.ADVICE);
     }
 
     /** Finds the ACLs that this login lacks on the metadata topic. */
@@ -255,7 +255,7 @@ final class KafkaRules {
                     Kind.HIDDEN_TOPICS,
                     "this login may not describe every topic, so the command cannot detect missing segments"
                             + " or brokers for the hidden topics",
-                    "Grant Describe and DescribeConfigs on the topic '*'"));
+                    Acls.ADVICE));
         }
         List<String> leaderless = layout.topics().stream()
                 .filter(Topic::tiered)

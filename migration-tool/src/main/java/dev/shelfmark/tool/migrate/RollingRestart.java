@@ -3,6 +3,7 @@ package dev.shelfmark.tool.migrate;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.TopicManagerStatus;
 import dev.shelfmark.tool.migrate.shared.BrokerInstructions;
+import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.util.ArrayList;
 import java.util.List;
@@ -175,9 +176,9 @@ final class RollingRestart {
                     + " before you restart another broker";
         }
         if (!with(Condition.UNKNOWN, statuses).isEmpty()) {
-            return "restart the next broker with the plugin only if all restarted brokers are healthy. To"
-                    + " distinguish a failing broker from one that is not yet restarted, this login needs"
-                    + " DescribeConfigs on the cluster";
+            return "restart the next broker with the plugin only if all restarted brokers are healthy. A broker"
+                    + " did not show its settings to this login, so it may be failing rather than not yet restarted. "
+                    + Acls.ADVICE;
         }
         return "all replicas are in sync, so restart the next broker with the plugin";
     }

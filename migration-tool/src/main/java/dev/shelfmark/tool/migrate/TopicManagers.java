@@ -7,6 +7,7 @@ import dev.shelfmark.store.cluster.TopicManagerStatus;
 import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.time.Duration;
 import java.util.HashMap;
@@ -61,7 +62,7 @@ final class TopicManagers {
             case NO_CONNECTION, LOGIN_FAILED, START_FAILED ->
                 "Check remote.log.metadata.manager.listener.name and the security settings in " + SETTINGS
                         + "common.client.*" + restart;
-            case NOT_AUTHORIZED -> "Grant that login Describe, Read and Write on the topic";
+            case NOT_AUTHORIZED -> "The manager must be able to read and write that topic. " + Acls.ADVICE;
             case NOT_ENOUGH_HEAP -> "Increase the broker's heap to the size given in its log" + restart;
             case NO_TOPIC -> "If the cluster is ready, create the topic with --metadata-topic-partitions N";
             case WRONG_PARTITION_COUNT ->

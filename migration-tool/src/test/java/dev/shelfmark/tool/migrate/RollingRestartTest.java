@@ -9,6 +9,7 @@ import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.migrate.shared.BrokerInstructions;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
+import dev.shelfmark.tool.support.kafka.Acls;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -112,7 +113,7 @@ final class RollingRestartTest {
     void withoutTheAclNoBrokerIsCalledUntouched() {
         shell.brokers.settings.clear();
 
-        assertThat(show(TWO_ARE_LEFT)).contains("unknown: 2, 3").endsWith("DescribeConfigs on the cluster");
+        assertThat(show(TWO_ARE_LEFT)).contains("unknown: 2, 3").endsWith(Acls.ADVICE);
     }
 
     private String show(Map<Integer, String> objections) {

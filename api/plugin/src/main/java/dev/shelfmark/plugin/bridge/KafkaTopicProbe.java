@@ -131,7 +131,7 @@ public final class KafkaTopicProbe implements TopicProbe {
         if (allowed != null && !allowed.containsAll(needed)) {
             return new Result(
                     TopicManagerStatus.NOT_AUTHORIZED,
-                    "its login needs " + needed + " on " + TOPIC + ", and has " + allowed);
+                    "its login needs " + needed + " on " + TOPIC + ", and has " + allowed + " (docs/guides/acls.md)");
         }
         return Result.STARTABLE;
     }

@@ -127,7 +127,7 @@ class LoginBrokerTest {
                     tool.run("migrate", "--import-only", "--command-config", login),
                     4,
                     "lacks Describe",
-                    "kafka-acls.sh");
+                    "docs/guides/acls.md");
             assertPrinted(withoutStore(cluster, login, "assess"), 4, "lacks Describe");
             grant(cluster, "__remote_log_metadata", AclOperation.DESCRIBE);
             assertThat(tool.run("migrate", "--dry-run", "--command-config", login)

@@ -90,7 +90,7 @@ class RestoreBrokerTest {
     /** A client that may use the topic {@code orders} and the group {@code behind}, and nothing else. */
     private static final String SHOP = "shop";
 
-    /** A login with no more than the help of {@code backup-settings} asks for. */
+    /** A login with no more than {@code backup-settings} needs. */
     private static final String TIMER = "timer";
 
     private static final List<AclBinding> GRANTS = List.of(

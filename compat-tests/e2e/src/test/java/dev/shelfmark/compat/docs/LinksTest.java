@@ -47,6 +47,7 @@ final class LinksTest {
     void pagesNamedInMessagesHelpAndAlertsExist() {
         List<Path> files = new ArrayList<>(Pages.sources());
         files.addAll(Pages.files("distribution/observability", ""));
+        files.addAll(Pages.files("distribution/kubernetes", ""));
         files.addAll(Pages.files("bin", ""));
         files.addAll(Pages.files(".github", ""));
         // The pages quote messages.

@@ -13,6 +13,7 @@ import dev.shelfmark.tool.support.console.EscapingWriter;
 import dev.shelfmark.tool.support.console.Json;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.failure.ExitCode;
+import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.KafkaConnection;
 import java.io.PrintWriter;
@@ -33,9 +34,8 @@ import picocli.CommandLine.Spec;
             "Assesses a cluster that uses Kafka's own manager. The command reads __remote_log_metadata,"
                     + " shows the problems that 'check' would find, and says whether a migration would be"
                     + " worthwhile and whether anything stands in its way.",
-            "This command is read-only, and works without a database or the plugin. The login needs"
-                    + " Describe on the cluster, Describe and DescribeConfigs on every topic, and Read on __remote_log_metadata. The"
-                    + " exit code is 1 if an obstacle would prevent a migration."
+            "This command is read-only, and works without a database or the plugin. The exit code is 1 if an"
+                    + " obstacle would prevent a migration. " + Acls.ADVICE + "."
         },
         footer = {"", "Example:", "  shelfmark assess --bootstrap-server broker:9092"})
 public final class AssessCommand implements Callable<Integer> {

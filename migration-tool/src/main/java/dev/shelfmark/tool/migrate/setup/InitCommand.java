@@ -18,6 +18,7 @@ import dev.shelfmark.tool.support.cluster.ExpectedPartitions;
 import dev.shelfmark.tool.support.cluster.MarkerStatus;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.nio.file.Path;
@@ -214,16 +215,15 @@ public final class InitCommand extends ToolCommand {
             throw CommandException.as(
                     e,
                     "cluster " + cluster.clusterId() + " is registered, but has no cutover marker yet: "
-                            + e.getMessage() + ". Run 'shelfmark init' again, with a Kafka login that may create,"
-                            + " read and write " + MetadataTopic.NAME);
+                            + e.getMessage() + ". Run 'shelfmark init' again once you have removed the cause");
         }
         out().println(CutoverMarker.WRITTEN);
     }
 
     private void askForSecondRun(String why) {
         err().next("the cutover marker was not written, because " + why
-                + ". Once the brokers run the plugin, run 'shelfmark init' again with their address, and a login that has"
-                + " DescribeConfigs on the cluster");
+                + ". Once the brokers run the plugin, run 'shelfmark init' again with their address. If"
+                + " they run it already, they may hide their settings from this login. " + Acls.ADVICE);
     }
 
     /** Reports that the cluster is already registered. Fails unless it is ready. */

@@ -5,6 +5,7 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.admin.SegmentSum;
 import dev.shelfmark.tool.audit.Statement.Situation;
 import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import java.time.Instant;
 
@@ -72,8 +73,8 @@ final class TopicSizes {
             return Statement.of(
                     Situation.LOCAL_SIZE_UNKNOWN,
                     "The size on disk is not known for " + Formats.count(unknownLocalSizes, "partition") + ".",
-                    "To read the size, each partition must have a leader, and this login needs Describe"
-                            + " on the cluster.");
+                    "To read the size, each partition must have a leader, and the brokers must show their"
+                            + " log directories to this login. " + Acls.ADVICE + ".");
         }
         String text = Formats.bytes(localBytes) + " on the leaders' disks";
         if (!catalogue.isSourceOfTruth()) {

@@ -16,6 +16,7 @@ import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
+import dev.shelfmark.tool.support.kafka.Acls;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -36,9 +37,8 @@ import picocli.CommandLine.Option;
                     + " and bucket. docs/reference/findings.md explains each kind of finding.",
             "If no store is configured, the command checks __remote_log_metadata instead, so it also"
                     + " works on a cluster without Shelfmark.",
-            "This command is read-only. It needs Describe on the cluster and on every topic and, with a store, the"
-                    + " auditor's privileges. The exit code is 1 if there are findings or if something could"
-                    + " not be examined."
+            "This command is read-only. With a store, it needs the auditor's privileges. The exit code is 1 if"
+                    + " there are findings or if something could not be examined. " + Acls.ADVICE + "."
         },
         footer = {
             "",

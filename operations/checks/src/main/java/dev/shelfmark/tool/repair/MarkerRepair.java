@@ -13,6 +13,7 @@ import dev.shelfmark.tool.support.cluster.ExpectedPartitions;
 import dev.shelfmark.tool.support.cluster.MarkerStatus;
 import dev.shelfmark.tool.support.cluster.Statuses;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.util.Objects;
@@ -81,8 +82,8 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
         requireOwnTopic(brokers);
         requireImported(cluster, brokers);
         requireAllBrokersOnCatalogue(cluster, brokers);
-        boolean hasTopic = brokers.hasMetadataTopic();
-        Optional<Integer> newTopic = hasTopic ? Optional.empty() : Optional.of(partitionsOfNewTopic(brokers));
+        Optional<Integer> newTopic =
+                brokers.hasMetadataTopic() ? Optional.empty() : Optional.of(partitionsOfNewTopic(brokers));
         try {
             newTopic.ifPresent(partitions -> CutoverMarker.createTopic(brokers, partitions, checker::requireRunning));
             write(cluster, brokers);
@@ -90,8 +91,7 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
             throw CommandException.as(
                     e,
                     "the cutover marker is still missing: " + e.getMessage()
-                            + ". To put it back, run 'shelfmark repair --yes' with a Kafka login that may "
-                            + (hasTopic ? "" : "create, ") + "read and write " + MetadataTopic.NAME);
+                            + ". To put it back, remove the cause, and run 'shelfmark repair --yes' again");
         }
         session.print("put the cutover marker back: " + CutoverMarker.IN_PLACE);
     }
@@ -153,7 +153,8 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
                 .metadataTopic()
                 .filter(topic -> !topic.allowed().contains(AclOperation.WRITE))
                 .isPresent()) {
-            throw CommandException.refused("this login lacks Write on the topic");
+            throw CommandException.refused(
+                    "this login lacks Write on the topic " + MetadataTopic.NAME + ". " + Acls.ADVICE);
         }
         MetadataTopic topic = brokers.metadataTopic()
                 .orElseThrow(() -> CommandException.refused("the brokers do not know the topic yet"));

@@ -6,6 +6,7 @@ import dev.shelfmark.tool.support.cli.ConfigOption;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.KafkaClients;
 import dev.shelfmark.tool.support.kafka.KafkaConnection;
 import dev.shelfmark.tool.support.kafka.LogRange;
@@ -47,9 +48,8 @@ import picocli.CommandLine.Spec;
                     + " storage: partition counts, replication factors, topic settings, log start offsets,"
                     + " ACLs, quotas and group offsets. Passwords are never saved, and records are only saved"
                     + " with --save-records.",
-            "Run the command on a schedule, and store the file somewhere other than the brokers. The"
-                    + " login needs Describe and DescribeConfigs on the cluster and all topics, and Describe"
-                    + " on all groups, because Kafka silently omits whatever the login may not describe."
+            "Run the command on a schedule, and store the file somewhere other than the brokers. Kafka silently"
+                    + " omits the topics and groups that the login may not describe. " + Acls.ADVICE + "."
         },
         footer = {"", "Example:", "  shelfmark backup-settings --file settings.json"})
 public final class BackupSettingsCommand implements Runnable {
@@ -79,7 +79,7 @@ public final class BackupSettingsCommand implements Runnable {
             split = ",",
             paramLabel = "TOPIC",
             description = "Also save the latest record for each key in these compacted topics, such as _schemas,"
-                    + " up to 16 MiB per topic. The login needs Read on the topics.")
+                    + " up to 16 MiB per topic.")
     private Set<String> saveRecords = new TreeSet<>();
 
     @Spec

@@ -9,6 +9,7 @@ import dev.shelfmark.tool.check.snapshot.CheckOptions;
 import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
 import dev.shelfmark.tool.support.cluster.UploadProgress;
 import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import java.time.Duration;
@@ -140,9 +141,9 @@ public final class UploadCheck {
     /** Returns why we could not look for uploads that never begin; empty if we could. */
     public Optional<String> whyNotExamined() {
         return lackedSizes
-                ? Optional.of(
-                        "uploads that never begin, for example behind a hanging transaction, cannot be found"
-                                + " without the sizes of the brokers' logs. The login needs Describe on the cluster to read them")
+                ? Optional.of("uploads that never begin, for example behind a hanging transaction, cannot be found"
+                        + " without the sizes of the brokers' logs, which they did not show to this login. "
+                        + Acls.ADVICE)
                 : Optional.empty();
     }
 }

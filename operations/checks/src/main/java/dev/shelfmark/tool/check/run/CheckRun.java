@@ -20,6 +20,7 @@ import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
 import dev.shelfmark.tool.check.snapshot.Sources;
 import dev.shelfmark.tool.check.snapshot.Topics;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import java.time.Duration;
@@ -381,8 +382,7 @@ public final class CheckRun {
     }
 
     private static String hidden(String topics) {
-        return "the brokers hide topics from this login (" + topics
-                + "); grant it Describe and DescribeConfigs on every topic";
+        return "the brokers hide topics from this login (" + topics + "). " + Acls.ADVICE;
     }
 
     private void recordHiddenTopics() {
@@ -390,7 +390,7 @@ public final class CheckRun {
             hiddenTopics.addAll(topics.withoutSettings());
         }
         if (sources.brokers() != null && topics.all().isEmpty()) {
-            omit(Unexamined.COVERAGE, "the cluster has no topics, or this login cannot see any");
+            omit(Unexamined.COVERAGE, "the cluster has no topics, or this login cannot see any. " + Acls.ADVICE);
         }
         if (!hiddenTopics.isEmpty()) {
             String names = hiddenTopics.stream().limit(5).collect(Collectors.joining(", "));

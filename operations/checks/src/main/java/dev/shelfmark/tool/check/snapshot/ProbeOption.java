@@ -16,7 +16,7 @@ public final class ProbeOption {
             names = "--probe",
             negatable = true,
             description = "Ask the leaders to read a record of each tiered topic from the bucket, to see whether"
-                    + " consumers could. This needs only Describe. It is on by default from Kafka 4.0, except in"
+                    + " consumers could. This is on by default from Kafka 4.0, except in"
                     + " 'assess' and 'check --quick'. Use --no-probe to turn it off.")
     private @Nullable Boolean probe;
 

@@ -20,6 +20,7 @@ import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.storage.bucket.ObjectName;
 import dev.shelfmark.tool.support.cluster.DeletionMarks;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
@@ -168,8 +169,8 @@ public final class Topics {
     private void askBrokers(Brokers cluster, Map<Uuid, TopicInfo> listed) {
         if (listed.isEmpty() && !topics.isEmpty()) {
             throw CommandException.kafka(
-                    "the brokers list no topics. Either this login lacks Describe and DescribeConfigs on every topic, or the"
-                            + " cluster has no topics, for example because it has lost its disks (docs/guides/restore.md)",
+                    "the brokers list no topics. Either the cluster has none, for example because it has lost its"
+                            + " disks (docs/guides/restore.md), or they are hidden from this login. " + Acls.ADVICE,
                     null);
         }
         Map<Uuid, String> names = new HashMap<>();

@@ -10,6 +10,7 @@ import dev.shelfmark.store.cluster.ProcessRefusal;
 import dev.shelfmark.store.cluster.Refusal;
 import dev.shelfmark.tool.support.console.EscapingWriter;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
@@ -159,7 +160,7 @@ public record ClusterIdentity(CatalogueStore store, Brokers brokers) {
         return active.isEmpty() || brokers.brokerSettings(active).keySet().containsAll(active)
                 ? Optional.empty()
                 : Optional.of("the command cannot tell this cluster from a copy that runs without the plugin, because a"
-                        + " broker did not show its settings. The login needs DescribeConfigs on the cluster for that");
+                        + " broker did not answer in time, or hides its settings from this login. " + Acls.ADVICE);
     }
 
     /** Other checks report heartbeats that cannot be read, and a repair must be able to go on without them. */

@@ -10,6 +10,7 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
@@ -178,7 +179,7 @@ public record MarkerStatus(Kind kind, String text) {
     }
 
     private static MarkerStatus lacks(String acl) {
-        return notConfigured("this login lacks " + acl + " on the topic " + MetadataTopic.NAME);
+        return notConfigured("this login lacks " + acl + " on the topic " + MetadataTopic.NAME + ". " + Acls.ADVICE);
     }
 
     private static MarkerStatus notConfigured(String why) {

@@ -79,7 +79,7 @@ final class BrokerErrors {
         } else if (cause instanceof AuthorizationException) {
             return brokers + " do not let this login " + action + " ("
                     + String.valueOf(cause.getMessage()).replaceFirst("\\.$", "")
-                    + "); grant it " + neededAcl(action, cause) + ", or use another login";
+                    + ")" + adviceOnRefusedTopic(action, cause) + ". " + Acls.ADVICE;
         } else if (cause instanceof TimeoutException) {
             return describeTimeout(connection, action, cause);
         }
@@ -148,16 +148,16 @@ final class BrokerErrors {
     }
 
     /**
-     * Names the missing ACL. Kafka's error does not say which operation was denied, so we infer it from the action's
-     * verb.
+     * Names the missing ACL if the brokers have refused a topic, which proves that a grant on its literal name closes
+     * nothing. Kafka's error does not say which operation was denied, so we infer it from the action's verb.
      */
-    private static String neededAcl(String action, Throwable refusal) {
+    private static String adviceOnRefusedTopic(String action, Throwable refusal) {
         String verb = action.split(" ", 2)[0];
         if (refusal instanceof TopicAuthorizationException && TOPIC_ACLS.containsKey(verb)) {
-            return (action.startsWith("describe the settings") ? "DescribeConfigs" : TOPIC_ACLS.get(verb))
-                    + " on the topic";
+            String operation = action.startsWith("describe the settings") ? "DescribeConfigs" : TOPIC_ACLS.get(verb);
+            return "; grant it " + operation + " on the topic's literal name, or use another login";
         }
-        return "the ACLs that docs/reference/command.md lists";
+        return "";
     }
 
     /**

@@ -174,7 +174,7 @@ public final class KafkaClients implements AutoCloseable {
                     .toList();
             admin.describeConfigs(resources).values().forEach((topic, answer) -> {
                 try {
-                    ifExists("describe the settings of topics", answer)
+                    ifExists("describe the settings of the topic " + topic.name(), answer)
                             .ifPresent(config -> configs.put(topic.name(), config));
                 } catch (CommandException e) {
                     if (!(e.getCause() instanceof TopicAuthorizationException)) {

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Properties;
 import java.util.Set;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -23,6 +25,15 @@ final class BrokerErrorsTest {
                         new KafkaConnection("b:1", new Properties()),
                         action,
                         new TopicAuthorizationException(Set.of("t"))))
-                .hasMessageContaining("grant it " + acl + " on the topic");
+                .hasMessageContaining("grant it " + acl + " on the topic's literal name");
+    }
+
+    @Test
+    void anyOtherRefusalRefersToTheGuide() {
+        assertThat(BrokerErrors.translate(
+                        new KafkaConnection("b:1", new Properties()),
+                        "list the ACLs",
+                        new ClusterAuthorizationException("Denied.")))
+                .hasMessage("the brokers at b:1 do not let this login list the ACLs (Denied). " + Acls.ADVICE);
     }
 }
