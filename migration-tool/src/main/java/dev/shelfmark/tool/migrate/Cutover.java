@@ -104,6 +104,8 @@ final class Cutover implements Switchover.Work {
     @Override
     public void finish() {
         if (resumed) {
+            // This run has skipped the preflight. A failure here can still end the pause, unlike one in commit().
+            run.topic.requireProducer();
             requireNoMissingOffsets();
         }
         try (BulkLoader loader = run.state.claim()) {
@@ -136,9 +138,8 @@ final class Cutover implements Switchover.Work {
             throw e;
         }
         run.progress.line(CutoverMarker.IN_PLACE);
-        // Kafka's own manager acknowledges a write only after reading it back, and it cannot read past the marker. So
-        // this
-        // import finds every acknowledged write, even from a broker that the controller did not list.
+        // Kafka's own manager acknowledges a write only after reading it back, and it cannot read past the marker.
+        // So this import finds every acknowledged write, even from a broker that the controller did not list.
         MetadataTopic imported;
         try (BulkLoader loader = run.state.claim()) {
             imported = catchUp(loader);

@@ -218,6 +218,7 @@ final class Preflight {
      * @param record null if the cluster is not registered
      */
     private List<Obstacle> checkCluster(ClusterLayout layout, @Nullable ClusterRecord record) {
+        requireClients();
         List<Obstacle> ofKafka = new KafkaRules(layout, goal, run.options).evaluate();
         found.addAll(ofKafka);
         if (goal == Goal.IMPORT || goal == Goal.CUTOVER) {
@@ -238,6 +239,16 @@ final class Preflight {
             checkBrokersForRollback();
         }
         return found;
+    }
+
+    /** Fails now if a client that this run needs cannot be created, rather than while uploads are paused. */
+    private void requireClients() {
+        if (goal != Goal.MARKER) {
+            run.topic.requireConsumer();
+        }
+        if (goal == Goal.ROLLBACK || (goal == Goal.CUTOVER && !run.options.prepareOnly)) {
+            run.topic.requireProducer();
+        }
     }
 
     private boolean createsTopic(ClusterLayout layout) {

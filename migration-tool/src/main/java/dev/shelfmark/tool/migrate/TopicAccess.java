@@ -42,6 +42,16 @@ final class TopicAccess {
         refuse(KafkaRules.messageSize(settings));
     }
 
+    /** Fails if the client's settings keep a consumer from being created. */
+    void requireConsumer() {
+        kafka.reader().close();
+    }
+
+    /** Fails if the client's settings keep a producer from being created. Writes nothing. */
+    void requireProducer() {
+        kafka.write(writer -> {});
+    }
+
     private static void refuse(Optional<Obstacle> obstacle) {
         if (obstacle.isPresent()) {
             throw CommandException.refused(obstacle.get().text());

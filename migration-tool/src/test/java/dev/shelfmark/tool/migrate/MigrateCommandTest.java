@@ -559,4 +559,22 @@ class MigrateCommandTest extends MigratingCluster {
             }
         };
     }
+
+    @Test
+    void aResumedCutoverThatCannotCreateItsProducerEndsThePause() {
+        move(ClusterState.DRAINING_TO_READY);
+        shell.brokers.rejectsProducer = true;
+
+        assertThat(migrate().exits(2).err()).contains("back in its earlier state");
+        assertThat(now().state()).isEqualTo(ClusterState.IMPORTING);
+    }
+
+    @Test
+    void aResumedCutoverThatCannotCreateItsProducerKeepsDrainingBehindAMarker() {
+        killAtChange(ClusterState.DRAINING_TO_READY, 2, this::migrate);
+        shell.brokers.rejectsProducer = true;
+
+        assertThat(migrate().exits(2).err()).contains("Uploads remain paused");
+        assertThat(now().state()).isEqualTo(ClusterState.DRAINING_TO_READY);
+    }
 }

@@ -155,4 +155,25 @@ class PreflightTest extends MigratingCluster {
         assertThat(now().revision()).isEqualTo(4);
         assertThat(shell.brokers.size()).isEqualTo(records);
     }
+
+    @Test
+    void wrongSettingsOfTheProducerStopOnlyTheRunsThatWrite() {
+        shell.brokers.rejectsProducer = true;
+        migrate("--import-only", "--dry-run").exits(0);
+        migrate("--import-only").exits(0);
+        migrate("--prepare-only").exits(0);
+        migrate("--dry-run").exits(2);
+        migrate().exits(2);
+        assertUntouched();
+
+        shell.brokers.rejectsProducer = false;
+        migrate().exits(0);
+        long revision = now().revision();
+
+        shell.brokers.rejectsProducer = true;
+        migrate().exits(0);
+        rollback("--dry-run").exits(2);
+        rollback().exits(2);
+        assertThat(now().revision()).isEqualTo(revision);
+    }
 }

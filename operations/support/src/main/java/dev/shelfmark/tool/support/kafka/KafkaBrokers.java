@@ -402,7 +402,7 @@ public final class KafkaBrokers implements Brokers {
     public void write(Consumer<Writer> writing) {
         String action = "write to " + MetadataTopic.NAME;
         Queue<Future<?>> unconfirmed = new ArrayDeque<>();
-        KafkaProducer<byte[], byte[]> producer = connection.producer(Duration.ofNanos(kafka.nanosLeft()));
+        KafkaProducer<byte[], byte[]> producer = connection.metadataProducer(Duration.ofNanos(kafka.nanosLeft()));
         Writer writer = new Writer() {
             @Override
             public void accept(Integer partition, byte[] value) {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -32,6 +33,10 @@ public record KafkaConnection(String bootstrapServers, Properties clientProperti
     private static final String LINGER = "linger.ms";
     private static final int LINGER_MS = 20;
     private static final int DELIVERY_TIMEOUT_MS = 60_000;
+    private static final String IN_FLIGHT = "max.in.flight.requests.per.connection";
+    private static final int MOST_IN_FLIGHT_IF_IDEMPOTENT = 5;
+    private static final Set<String> PRODUCER_LIMITS =
+            Set.of("max.block.ms", "max.request.size", "buffer.memory", "batch.size");
 
     /**
      * How long a broker may wait for new records before it answers a fetch. Short, because a fetch at the end of one
@@ -96,6 +101,8 @@ public record KafkaConnection(String bootstrapServers, Properties clientProperti
     KafkaProducer<byte[], byte[]> producer(Duration longestBlock) {
         Map<String, Object> settings = settings();
         settings.remove("transactional.id");
+        settings.remove("retries");
+        settings.put(IN_FLIGHT, atMost(IN_FLIGHT, MOST_IN_FLIGHT_IF_IDEMPOTENT));
         settings.put("acks", "all");
         settings.put("enable.idempotence", true);
         settings.putIfAbsent(LINGER, LINGER_MS);
@@ -106,6 +113,22 @@ public record KafkaConnection(String bootstrapServers, Properties clientProperti
         return create(() -> new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer()));
     }
 
+    /**
+     * Creates the producer for the metadata topic. It ignores limits that suit another application, such as
+     * {@code max.block.ms=0}, because a write that fails during a cutover leaves uploads paused.
+     */
+    KafkaProducer<byte[], byte[]> metadataProducer(Duration longestBlock) {
+        Properties settings = new Properties();
+        settings.putAll(clientProperties);
+        PRODUCER_LIMITS.forEach(settings::remove);
+        settings.setProperty(LINGER, Integer.toString(atMost(LINGER, LINGER_MS)));
+        return new KafkaConnection(bootstrapServers, settings).producer(longestBlock);
+    }
+
+    private int atMost(String key, int limit) {
+        return Math.min(limit, number(key, limit));
+    }
+
     private <T> T create(Supplier<T> client) {
         try {
             return client.get();
@@ -114,10 +137,7 @@ public record KafkaConnection(String bootstrapServers, Properties clientProperti
         }
     }
 
-    /**
-     * The operator's value, or the default. Returns the default for invalid values too; Kafka's client then rejects the
-     * original.
-     */
+    /** The operator's value, or the default if that value is missing or invalid. */
     private int number(String key, int otherwise) {
         String value = clientProperties.getProperty(key, "").trim();
         return value.matches("\\d{1,9}") ? Integer.parseInt(value) : otherwise;

@@ -105,6 +105,8 @@ public final class MemoryBrokers implements Brokers {
     /** Done before each record that a writer sends, and before each partition from which it deletes. */
     public Runnable onChange = () -> {};
 
+    /** Whether the client's settings keep a producer from being created. */
+    public boolean rejectsProducer;
     /** How many records readers were given. */
     public final AtomicLong polled = new AtomicLong();
 
@@ -516,6 +518,9 @@ public final class MemoryBrokers implements Brokers {
 
     @Override
     public void write(Consumer<Writer> writing) {
+        if (rejectsProducer) {
+            throw CommandException.usage("the producer's settings are wrong");
+        }
         writing.accept((partition, value) -> {
             onChange.run();
             write(partition, value);
