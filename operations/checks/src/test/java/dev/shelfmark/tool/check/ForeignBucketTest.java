@@ -148,4 +148,14 @@ final class ForeignBucketTest extends TieredCluster {
                 .contains("2 x DAMAGED_SEGMENT", "prod/orders-")
                 .doesNotContain(FindingType.ORPHAN.name());
     }
+
+    @Test
+    void aSelectedTopicWithoutObjectsIsNotTakenForTheWholeCluster() {
+        shell.registered();
+        row(segment(0, 99));
+        localStart(100);
+
+        assertThat(repair(" --yes --topic " + TOPIC).exits(1).err())
+                .contains("does not contain any segments of the selected topics", "--trust-bucket");
+    }
 }

@@ -136,9 +136,8 @@ public final class WrongBucketCheck {
     }
 
     private Optional<String> whyEmpty() {
-        return mayBeUnused()
-                ? Optional.empty()
-                : Optional.of("does not contain any segments of cluster " + checker.clusterId());
+        String listed = checker.selectsAllTopics() ? "cluster " + checker.clusterId() : "the selected topics";
+        return mayBeUnused() ? Optional.empty() : Optional.of("does not contain any segments of " + listed);
     }
 
     /**
