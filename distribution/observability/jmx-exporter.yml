@@ -1,7 +1,7 @@
 # For Prometheus' JMX exporter, as a Java agent of the broker:
-#   KAFKA_OPTS="-javaagent:/opt/jmx_prometheus_javaagent.jar=9404:/opt/shelfmark-observability/jmx-exporter.yml"
-# Add the rules to those that you have for Kafka, before a rule that matches everything. Add the object names only if
-# your file already has such a list, because a new list hides all your other metrics.
+#   KAFKA_OPTS="$KAFKA_OPTS -javaagent:/opt/jmx_prometheus_javaagent.jar=9404:/opt/shelfmark-observability/jmx-exporter.yml"
+# If you already have such a file, follow docs/guides/monitoring.md#the-brokers-metrics, because copying these lines can hide or
+# rename your other metrics. For example, a file that had no rules needs a last rule with the pattern ".*".
 lowercaseOutputName: true
 includeObjectNames:
   - "dev.shelfmark:type=catalogue,*"

@@ -65,7 +65,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Topic {{ $labels.topic }}: expired segments cannot be deleted"
-          description: "With Kafka's own manager, first set retention.bytes=-1. Then look for the storage's error in the leader's log."
+          description: "With Kafka's own manager, first set retention.bytes=-1, and watch the disks. Then look for the storage's error in the leader's log."
           runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#stalled_deletion"
       - alert: ShelfmarkRemoteFetchesExpire
         # A stuck consumer loses two fetches a second, one in three seconds with the wait that we advise, or a large share if it retries slowly.
@@ -108,7 +108,7 @@ groups:
           summary: >-
             {{ with $labels.topic }}Topic {{ . }} in cluster{{ else }}Cluster{{ end }} {{ $labels.cluster }}:
             {{ if eq $labels.kind "MISSING_OBJECT" }}objects are missing from the bucket
-            {{- else if eq $labels.kind "EXPIRED_TOO_EARLY" }}Kafka is giving up records, so set retention.bytes=-1 now
+            {{- else if eq $labels.kind "EXPIRED_TOO_EARLY" }}Kafka is giving up records, so set retention.bytes=-1 now, and watch the disks
             {{- else if eq $labels.kind "GAP" }}some tiered offsets are in no segment
             {{- else if eq $labels.kind "ONLY_LOCAL" }}records that count as tiered are only on the brokers' disks
             {{- else if eq $labels.kind "OUTSIDE_LOG" }}the brokers' disks have lost records that were tiered

@@ -118,6 +118,8 @@ begin
     return;
   elsif pg_has_role(public_owner, 'usage') then
     revoke create on schema public from public;
+    raise warning 'revoked CREATE on the schema public from PUBLIC. If another application creates tables there, run:'
+                  ' grant create on schema public to ROLE';
   else
     raise warning 'every role may create objects in the schema public, and only its owner % can change that', public_owner
       using detail = 'Shelfmark''s roles are safe: they do not use that schema.',

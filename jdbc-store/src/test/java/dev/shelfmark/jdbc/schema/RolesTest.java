@@ -354,4 +354,22 @@ final class RolesTest {
             store.verify();
         }
     }
+
+    @Test
+    void aRevokedPrivilegeOfOtherApplicationsIsReportedWithItsCure() {
+        database.execute("alter schema public owner to owner; grant create on schema public to public");
+        String cure = "grant create on schema public to ROLE";
+        String mayCreate = "select has_schema_privilege('auditor', 'public', 'create')";
+        try (StoreAdministration administrator = as("owner")) {
+            assertThat(administrator.createRoles(UnaryOperator.identity())).anyMatch(step -> step.contains(cure));
+            assertThat(database.query(mayCreate)).containsExactly("f");
+
+            database.execute(cure.replace("ROLE", "auditor"));
+
+            assertThat(administrator.createRoles(UnaryOperator.identity()))
+                    .as("one line for each role")
+                    .hasSize(3);
+            assertThat(database.query(mayCreate)).containsExactly("t");
+        }
+    }
 }

@@ -266,7 +266,8 @@ final class KafkaRules {
                     Kind.PARTITION_WITHOUT_LEADER,
                     "there is no leader for " + Obstacles.some(leaderless)
                             + ", so it is unknown which offsets are tiered",
-                    "Start a broker that has a replica, or elect a leader with kafka-leader-election.sh"));
+                    "Start a broker that had an in-sync replica. Electing any other replica would be an unclean"
+                            + " election, which can lose records, including tiered ones"));
         }
         return found;
     }

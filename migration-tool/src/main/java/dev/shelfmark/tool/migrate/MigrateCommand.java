@@ -280,7 +280,8 @@ public final class MigrateCommand extends ToolCommand {
                 && !brokersRunThePlugin(run)) {
             BrokerInstructions.print(target(), out());
             progress()
-                    .note("do not restart any broker with these settings until 'shelfmark" + " migrate' tells you to");
+                    .note("do not restart any broker with these settings until 'shelfmark migrate' tells you to."
+                            + " The brokers must run on Java 17 or newer, or they will not start with the plugin");
         }
     }
 

@@ -230,7 +230,7 @@ final class LifecycleTest {
             if (line.startsWith("shelfmark ")) {
                 printed.append(shelfmark(line.substring("shelfmark ".length())));
             } else {
-                installation.shell(line, ROTATED);
+                installation.shell(line.replace("TIME", "*"), ROTATED);
             }
         }
         blocksRun.add(block);

@@ -9,6 +9,10 @@ public enum Advice {
     WITH_CATALOGUE,
     WITHOUT_CATALOGUE;
 
+    /** Follows all advice to set {@code retention.bytes=-1}. */
+    public static final String WATCH_THE_DISKS =
+            "Watch the brokers' disks, because -1 also lifts an inherited local limit.";
+
     private static final String LIST =
             " Run 'shelfmark segments --layout aiven --prefix PREFIX' with your key.prefix to see the object keys.";
 
@@ -62,7 +66,7 @@ public enum Advice {
                         + " finds. If they are gone, the command shows how to move consumers past the gap.";
             case STALLED_DELETION ->
                 "First set retention.bytes=-1 on every tiered topic that has such a limit, until the deletions have"
-                        + " caught up (docs/design/kafka-retention-bug.md). " + kind.advice();
+                        + " caught up (docs/design/kafka-retention-bug.md). " + WATCH_THE_DISKS + " " + kind.advice();
             case LEFTOVER_SEGMENT ->
                 "You pay for the objects until you delete them with your storage's own tools."
                         + " First make sure that nobody needs their records, and that no copy of this cluster uses them."

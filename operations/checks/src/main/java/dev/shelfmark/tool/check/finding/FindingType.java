@@ -95,8 +95,8 @@ public enum FindingType {
             "Kafka has moved the log start offset past records that retention.bytes should keep, because its own"
                     + " manager counts segments that it has failed to delete. Every cycle gives up more records.",
             "Set retention.bytes=-1 on the topic now, and only then make deletions work again, because they remove"
-                    + " the last copy of those records. See"
-                    + " docs/design/kafka-retention-bug.md."),
+                    + " the last copy of those records (docs/design/kafka-retention-bug.md). "
+                    + Advice.WATCH_THE_DISKS),
     READ_TIMEOUT(
             "A leader did not read a tiered record in time, so its consumers are probably waiting too. To spare"
                     + " the broker's threads, 'shelfmark monitor' does not probe that broker again for an hour.",
@@ -128,7 +128,7 @@ public enum FindingType {
     EMPTY_CLEANUP_POLICY(
             "A tiered topic has an empty cleanup.policy, which should mean unlimited retention."
                     + " However, Kafka still deletes its tiered segments.",
-            "Set retention.ms and retention.bytes to -1, or cleanup.policy to delete."),
+            "Set retention.ms and retention.bytes to -1, or cleanup.policy to delete. " + Advice.WATCH_THE_DISKS),
     LEFTOVER_SEGMENT(
             "A segment's topic no longer exists, or its tiering is off, so Kafka will not delete the segment. A topic that"
                     + " was lost with the brokers' disks looks the same as a deleted one.",

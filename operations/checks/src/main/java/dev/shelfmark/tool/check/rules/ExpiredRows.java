@@ -3,6 +3,7 @@ package dev.shelfmark.tool.check.rules;
 import dev.shelfmark.audit.status.ClusterStatus;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.Safeguard;
+import dev.shelfmark.tool.check.finding.Advice;
 import dev.shelfmark.tool.check.snapshot.KnownTopic;
 import java.util.Collections;
 import java.util.List;
@@ -32,7 +33,8 @@ public final class ExpiredRows {
     static String advice(KnownTopic topic) {
         String precaution = hasSizeLimit(topic)
                 ? " Unless the plugin's protection of retention works on every broker, first set retention.bytes=-1 on"
-                        + " the topic until the rows are gone, or Kafka counts them and deletes live records."
+                        + " the topic until the rows are gone, or Kafka counts them and deletes live records. "
+                        + Advice.WATCH_THE_DISKS
                 : "";
         return "Expired rows are left to the brokers, which delete them once tiered storage has resumed." + precaution
                 + " " + HOW_TO_SEE + ". Do not roll back before then.";
@@ -56,7 +58,8 @@ public final class ExpiredRows {
                 .map(broker -> "Kafka would count expired rows towards retention.bytes and delete live records, because"
                         + " broker " + broker + " last reported that its protection of retention is off or impaired."
                         + " Set retention.bytes=-1 on " + String.join(", ", limited) + ", run this again, and restore"
-                        + " the limit once the brokers have deleted those rows. " + HOW_TO_SEE);
+                        + " the limit once the brokers have deleted those rows. " + Advice.WATCH_THE_DISKS + " "
+                        + HOW_TO_SEE);
     }
 
     private static boolean hasSizeLimit(KnownTopic topic) {
