@@ -28,12 +28,13 @@ final class ClientFilesBrokerTest {
             buffer.memory=100
             batch.size=100000000
             linger.ms=600000
+            compression.type=zstd
             """;
 
-    private static final String NO_PRODUCER = "compression.type=brotli";
+    private static final String NO_PRODUCER = "delivery.timeout.ms=1000";
 
     private static final List<String> REFUSED =
-            List.of(NO_PRODUCER, "delivery.timeout.ms=1000", "isolation.level=serializable");
+            List.of(NO_PRODUCER, "metadata.max.idle.ms=1", "isolation.level=serializable");
 
     @Test
     void noFileLeavesUploadsPaused() throws IOException {
@@ -42,7 +43,8 @@ final class ClientFilesBrokerTest {
                 TestCluster cluster = TestCluster.builder().start()) {
             TieredTopic topic = cluster.create(TopicSpec.named("orders", 1));
             ShelfmarkCommand shelfmark = ShelfmarkCommand.in(
-                    cluster.directory().resolve("tool"), catalogue.ownerSettings(), cluster.bootstrapServers());
+                            cluster.directory().resolve("tool"), catalogue.ownerSettings(), cluster.bootstrapServers())
+                    .withJavaOptions("-DZstdNativePath=/missing");
             try (Ledger ledger = new Ledger(topic, 0)) {
                 ledger.write(150);
                 topic.awaitTiered(0);

@@ -35,8 +35,8 @@ public record KafkaConnection(String bootstrapServers, Properties clientProperti
     private static final int DELIVERY_TIMEOUT_MS = 60_000;
     private static final String IN_FLIGHT = "max.in.flight.requests.per.connection";
     private static final int MOST_IN_FLIGHT_IF_IDEMPOTENT = 5;
-    private static final Set<String> PRODUCER_LIMITS =
-            Set.of("max.block.ms", "max.request.size", "buffer.memory", "batch.size");
+    private static final Set<String> PRODUCER_TUNING =
+            Set.of("max.block.ms", "max.request.size", "buffer.memory", "batch.size", "compression.type");
 
     /**
      * How long a broker may wait for new records before it answers a fetch. Short, because a fetch at the end of one
@@ -114,13 +114,14 @@ public record KafkaConnection(String bootstrapServers, Properties clientProperti
     }
 
     /**
-     * Creates the producer for the metadata topic. It ignores limits that suit another application, such as
-     * {@code max.block.ms=0}, because a write that fails during a cutover leaves uploads paused.
+     * Creates the producer for the metadata topic. It ignores another application's tuning, because a write that fails
+     * during a cutover leaves uploads paused. Examples are {@code max.block.ms=0}, and a codec whose native library
+     * cannot be loaded here.
      */
     KafkaProducer<byte[], byte[]> metadataProducer(Duration longestBlock) {
         Properties settings = new Properties();
         settings.putAll(clientProperties);
-        PRODUCER_LIMITS.forEach(settings::remove);
+        PRODUCER_TUNING.forEach(settings::remove);
         settings.setProperty(LINGER, Integer.toString(atMost(LINGER, LINGER_MS)));
         return new KafkaConnection(bootstrapServers, settings).producer(longestBlock);
     }
