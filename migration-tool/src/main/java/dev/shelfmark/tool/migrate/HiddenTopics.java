@@ -89,6 +89,6 @@ final class HiddenTopics {
                 Obstacle.Kind.HIDDEN_TOPICS,
                 "an ACL hides tiered topics from this login: " + Obstacles.some(names)
                         + ". Their metadata is imported, but the command cannot check that every tiered offset has a segment",
-                "Ignore this if these topics were deleted. " + Acls.ADVICE));
+                "Unless these topics were deleted, this login must be able to describe them. " + Acls.ADVICE));
     }
 }

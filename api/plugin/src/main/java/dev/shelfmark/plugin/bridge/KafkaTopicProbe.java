@@ -131,7 +131,8 @@ public final class KafkaTopicProbe implements TopicProbe {
         if (allowed != null && !allowed.containsAll(needed)) {
             return new Result(
                     TopicManagerStatus.NOT_AUTHORIZED,
-                    "its login needs " + needed + " on " + TOPIC + ", and has " + allowed + " (docs/guides/acls.md)");
+                    "its login needs " + needed + " on " + TOPIC + ", and has " + allowed
+                            + ". Read docs/guides/acls.md before you grant an ACL");
         }
         return Result.STARTABLE;
     }

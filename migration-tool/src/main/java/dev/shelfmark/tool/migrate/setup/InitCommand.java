@@ -223,7 +223,7 @@ public final class InitCommand extends ToolCommand {
     private void askForSecondRun(String why) {
         err().next("the cutover marker was not written, because " + why
                 + ". Once the brokers run the plugin, run 'shelfmark init' again with their address. If"
-                + " they run it already, they may hide their settings from this login. " + Acls.ADVICE);
+                + " they run it already, they may be hiding their settings from this login. " + Acls.ADVICE);
     }
 
     /** Reports that the cluster is already registered. Fails unless it is ready. */

@@ -178,7 +178,8 @@ final class Cleanup {
                     + " is deleted. Run this again when every partition has a leader");
         }
         if (summary.omitted(Unexamined.OBJECTS)) {
-            throw CommandException.refused(String.join("; ", summary.warnings()) + ", so nothing is deleted");
+            throw CommandException.refused(
+                    String.join("; ", summary.warnings()) + ". The check is incomplete, so nothing is deleted");
         }
         if (summary.omitted(Unexamined.SIZES)) {
             throw CommandException.refused(String.join("; ", summary.warnings())

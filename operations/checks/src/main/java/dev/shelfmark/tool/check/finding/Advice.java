@@ -11,7 +11,7 @@ public enum Advice {
 
     /** Follows all advice to set {@code retention.bytes=-1}. */
     public static final String WATCH_THE_DISKS =
-            "Watch the brokers' disks, because -1 also lifts an inherited local limit.";
+            "Watch the brokers' disks, because local.retention.bytes follows retention.bytes by default.";
 
     private static final String LIST =
             " Run 'shelfmark segments --layout aiven --prefix PREFIX' with your key.prefix to see the object keys.";

@@ -128,7 +128,7 @@ public enum FindingType {
     EMPTY_CLEANUP_POLICY(
             "A tiered topic has an empty cleanup.policy, which should mean unlimited retention."
                     + " However, Kafka still deletes its tiered segments.",
-            "Set retention.ms and retention.bytes to -1, or cleanup.policy to delete. " + Advice.WATCH_THE_DISKS),
+            "Set cleanup.policy to delete, or retention.ms and retention.bytes to -1. " + Advice.WATCH_THE_DISKS),
     LEFTOVER_SEGMENT(
             "A segment's topic no longer exists, or its tiering is off, so Kafka will not delete the segment. A topic that"
                     + " was lost with the brokers' disks looks the same as a deleted one.",
