@@ -50,6 +50,7 @@ public final class SwitchableProvider implements StoreProvider {
 
         volatile CountDownLatch sleep = new CountDownLatch(0);
         volatile boolean asleep;
+        public volatile Runnable beforeRead = () -> {};
         volatile Runnable beforePoll = () -> {};
         volatile Runnable beforePurge = () -> {};
         volatile Map<Safeguard, String> safeguardsOff = Map.of();
@@ -115,6 +116,7 @@ public final class SwitchableProvider implements StoreProvider {
 
         @Override
         public PartitionSummary read(PartitionKey key, Selection selection, Consumer<SegmentRecord> segments) {
+            server.beforeRead.run();
             ensureUp();
             return store.read(key, selection, segments);
         }
