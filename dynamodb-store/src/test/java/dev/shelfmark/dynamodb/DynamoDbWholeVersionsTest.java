@@ -97,13 +97,34 @@ final class DynamoDbWholeVersionsTest {
         assertThat(read(storePutting(fresh), key, selection)).containsExactly(FINISHED);
     }
 
+    @Test
+    void aReaderAtTheOldSummarysVersionSeesNoChangeUntilTheNewSummaryAppears() {
+        PartitionKey key = started();
+        Selection changes = new Selection.ChangedSince(1);
+        Map<String, AttributeValue> old = item(key, ItemKeys.SUMMARY);
+        commit(key, Commits.commit(1, 1, Map.of(4, 49L, 5, 99L), FINISHED));
+        Map<String, AttributeValue> fresh = item(key, ItemKeys.SUMMARY);
+        CatalogueStore reader = dynamoDb.store(StoreListener.NONE);
+        List<SegmentRecord> seen = new ArrayList<>();
+
+        put(old);
+        PartitionSummary summary = reader.read(key, changes, seen::add);
+        assertThat(summary.version()).isEqualTo(1);
+        assertThat(summary.highestOffsets()).isEmpty();
+        assertThat(seen).isEmpty();
+
+        put(fresh);
+        assertThat(read(reader, key, changes)).containsExactly(FINISHED);
+    }
+
+    static Stream<Selection> selectionsThatIncludeTheFirstVersion() {
+        return selectionsOfSegments().filter(selection -> !selection.equals(new Selection.ChangedSince(1)));
+    }
+
     @ParameterizedTest
-    @MethodSource("selectionsOfSegments")
+    @MethodSource("selectionsThatIncludeTheFirstVersion")
     void anOldSummaryWithANewSegmentIsNotReturned(Selection selection) {
         PartitionKey key = started();
-        if (selection.equals(new Selection.ChangedSince(1))) {
-            return;
-        }
         Map<String, AttributeValue> old = item(key, ItemKeys.SUMMARY);
         commit(key, Commits.commit(1, 1, Map.of(4, 49L, 5, 99L), FINISHED));
         Map<String, AttributeValue> fresh = item(key, ItemKeys.SUMMARY);
