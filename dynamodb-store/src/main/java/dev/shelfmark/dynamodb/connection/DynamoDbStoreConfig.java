@@ -128,6 +128,9 @@ public final class DynamoDbStoreConfig {
                 if (uri.getHost() != null && List.of("http", "https").contains(uri.getScheme())) {
                     return uri;
                 }
+                if (String.valueOf(uri.getRawAuthority()).matches(".*_[^@]*")) {
+                    throw badEndpoint("Java accepts no underscore in a host name, so use an alias or the IP address");
+                }
                 throw badEndpoint("must be an http or https URL with a host");
             } catch (URISyntaxException e) {
                 throw badEndpoint("must be a URL: " + e.getReason());

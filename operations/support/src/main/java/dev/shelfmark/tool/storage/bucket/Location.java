@@ -26,6 +26,11 @@ sealed interface Location {
         String wrong = source + " is not a URL such as https://storage.example.com or http://localhost:9000";
         try {
             URI parsed = new URI(url);
+            if (parsed.getHost() == null
+                    && String.valueOf(parsed.getRawAuthority()).matches(".*_[^@]*")) {
+                throw CommandException.usage(
+                        source + ": Java accepts no underscore in a host name, so use an alias or the IP address");
+            }
             if (parsed.getHost() == null || !Set.of("http", "https").contains(String.valueOf(parsed.getScheme()))) {
                 throw CommandException.usage(wrong);
             }

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -111,6 +112,18 @@ final class BucketOptionsTest {
         assertThat(new AivenSettings(brokerFile("custom.metadata.fields.include=REMOTE_SIZE, OBJECT_KEY"))
                         .customMetadata())
                 .containsExactlyInAnyOrder(AivenCustomMetadata.REMOTE_SIZE, AivenCustomMetadata.OBJECT_KEY);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "http://my_minio:9000, underscore",
+        "http://ann:hunter2@my_minio:9000?sig=hunter2, underscore",
+        "ftp://ann_b:hunter2@minio/a_b, is not a URL"
+    })
+    void aRefusedEndpointIsExplainedWithoutItsSecrets(String endpoint, String why) {
+        assertThatThrownBy(() -> open("--bucket s3://b --bucket-endpoint " + endpoint))
+                .hasMessageContainingAll("--bucket-endpoint", why)
+                .hasMessageNotContaining("hunter2");
     }
 
     @Test
