@@ -54,16 +54,25 @@ public final class LocalPostgres extends PostgresServer {
             throw new UncheckedIOException("cannot write to " + directory, e);
         }
         guard = lasting ? null : ChildProcess.start("the guard of " + directory, script(GUARD), log(), false);
-        PostgresPrograms.requireRunnable(programs, log());
-        run(
-                "initdb",
-                "--username=postgres",
-                "--auth=scram-sha-256",
-                "--pwfile=" + passwordFile,
-                "--encoding=UTF8",
-                "--no-locale",
-                "--no-sync");
-        start();
+        try {
+            // Each step has its own log, so that an error shows only the output of the step that failed.
+            ChildProcess.run(
+                    directory.resolve("version.log"),
+                    List.of(programs.resolve("postgres").toString(), "--version"));
+            ChildProcess.run(
+                    directory.resolve("initdb.log"),
+                    command(
+                            "initdb",
+                            "--username=postgres",
+                            "--auth=scram-sha-256",
+                            "--pwfile=" + passwordFile,
+                            "--encoding=UTF8",
+                            "--no-locale",
+                            "--no-sync"));
+            start();
+        } catch (IllegalStateException | UncheckedIOException e) {
+            throw PostgresPrograms.cannotStart(programs, e);
+        }
     }
 
     private static void requireSetprivForRoot() {

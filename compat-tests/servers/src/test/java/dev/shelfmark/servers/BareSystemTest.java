@@ -57,7 +57,8 @@ final class BareSystemTest {
         Path bin = Path.of(run(FindPrograms.class, 0));
 
         assertThat(bin).startsWith(directory.resolve(".cache"));
-        PostgresPrograms.requireRunnable(bin, directory.resolve("log"));
+        ChildProcess.run(
+                directory.resolve("log"), List.of(bin.resolve("postgres").toString(), "--version"));
         try (Stream<Path> tree = Files.walk(bin.getParent())) {
             for (Path path : tree.toList()) {
                 boolean executable = Files.isDirectory(path) || path.startsWith(bin);
@@ -100,7 +101,7 @@ final class BareSystemTest {
     @CsvSource({
         "?, no entry in /etc/passwd",
         "root, install util-linux",
-        "a-stranger, directory of its initdb. The cause:"
+        "a-stranger, COMPAT_POSTGRES_BIN=maven. The cause:"
     })
     void aServerThatCannotStartSaysWhatItLacks(String user, String message) throws IOException {
         for (String name : List.of("initdb", "pg_ctl", "postgres")) {
@@ -110,6 +111,14 @@ final class BareSystemTest {
 
         assertThat(run(StartServer.class, 1, "-Duser.name=" + user, "-Dcompat.postgres.bin=" + programs))
                 .contains(message);
+    }
+
+    @Test
+    void ifMavensProgramsCannotStartTheAdviceIsToInstallOthers() throws IOException {
+        Path bin = Path.of(run(FindPrograms.class, 0));
+        Files.writeString(bin.resolve("postgres"), "#!/missing/loader\n");
+
+        assertThat(run(StartServer.class, 1)).contains("directory of its initdb. The cause:");
     }
 
     private String run(Class<?> main, int exit, String... options) {

@@ -13,6 +13,9 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(120)
 @Tag("integration")
@@ -36,6 +39,27 @@ final class LocalPostgresTest {
         } finally {
             System.clearProperty(PostgresPrograms.DIRECTORY);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "postgres, error while loading shared libraries: libicu.so",
+        "initdb, initdb: error: postgres.bki does not exist",
+        "pg_ctl, FATAL:  invalid value for parameter TimeZone",
+        "pg_ctl, Segmentation fault"
+    })
+    void aBrokenInstallationNamesTheCauseAndTheAlternative(String broken, String cause, @TempDir Path programs)
+            throws Exception {
+        for (String name : List.of("initdb", "pg_ctl", "postgres")) {
+            String script = name.equals(broken) ? "echo '" + cause + "'; exit 1" : "echo Success";
+            Path program = Files.writeString(programs.resolve(name), "#!/bin/sh\n" + script);
+            Files.setPosixFilePermissions(program, Machine.EXECUTABLE);
+        }
+
+        assertThatThrownBy(() -> LocalPostgres.startTemporary(programs))
+                .isInstanceOf(MissingPrerequisite.class)
+                .hasMessageContainingAll(programs.toString(), "COMPAT_POSTGRES_BIN=maven")
+                .hasMessageEndingWith("The cause: " + cause);
     }
 
     @Test

@@ -20,6 +20,7 @@ import dev.shelfmark.store.admin.StoreAdministration;
 import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,12 +30,14 @@ import org.jspecify.annotations.Nullable;
 public final class PostgresBackEnd implements StoreBackEnd {
 
     private static final class Server {
-        static final PostgresServer SHARED = PostgresServer.find();
+        /** A future, so that every test reports why the server has failed to start. */
+        static final CompletableFuture<PostgresServer> SHARED =
+                CompletableFuture.supplyAsync(PostgresServer::find, Runnable::run);
     }
 
     private static final class Pooler {
         static final PgBouncer SHARED = new PgBouncer(
-                Server.SHARED,
+                Server.SHARED.join(),
                 PgBouncer.Mode.TRANSACTION,
                 Map.of(
                         PostgresDatabase.BROKER,
@@ -52,7 +55,8 @@ public final class PostgresBackEnd implements StoreBackEnd {
 
     @Override
     public StoreHarness start() {
-        Harness harness = new Harness(new PostgresDatabase(Server.SHARED), PgBouncer.named() ? Pooler.SHARED : null);
+        Harness harness =
+                new Harness(new PostgresDatabase(Server.SHARED.join()), PgBouncer.named() ? Pooler.SHARED : null);
         try (StoreAdministration administration = harness.administration()) {
             administration.migrate();
         }
