@@ -16,10 +16,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A backup brings back the expired rows of topics that are at their limit by size, and a repair leaves them to the broker. */
 @Tag("long-commands")
@@ -87,6 +89,71 @@ final class ExpiredRowsBrokerTest {
         }
     }
 
+    /** After a crash, Kafka corrects the log start offset from the first row, which here is an expired one. */
+    @ParameterizedTest
+    @ValueSource(strings = {"3.9.2", "4.4.0"})
+    void aRestartCorrectsTheLogStartOffsetAfterACrashOnceTheRowsAreGone(String version) {
+        SkippedBackEnds.abortIfNamed("postgres");
+        KafkaDistribution kafka = KafkaDistribution.release(version);
+        try (JdbcCatalogue catalogue = JdbcCatalogue.start();
+                TestCluster cluster = TestCluster.builder()
+                        .kafka(kafka)
+                        .catalogue(catalogue.brokerProperties())
+                        // So that a kill always sets the log start offset back.
+                        .brokerConfig("log.flush.start.offset.checkpoint.interval.ms", "3600000")
+                        .startAsNew(catalogue);
+                Limited log = new Limited(catalogue, cluster.create(kafka.suiting(TopicSpec.named("orders", 1))))) {
+            Broker broker = cluster.broker(1);
+            log.tierMore();
+            RecoveryBrokerTest.copy(catalogue.server(), JdbcCatalogue.DATABASE, "backup");
+            log.tierMore();
+            log.expireAllBut(RECORDS * 3 / 4);
+            long checkpointed = log.topic.offsets(0).start();
+            // A clean shutdown writes the checkpoint.
+            cluster.restart(broker);
+            log.awaitCopyTask();
+            log.expireAllBut(RECORDS / 2);
+            long start = log.kept.get(0).startOffset();
+
+            broker.kill();
+            FileTrees.delete(broker.journal());
+            RecoveryBrokerTest.copy(catalogue.server(), "backup", JdbcCatalogue.DATABASE);
+            RecoveryBrokerTest.pause(catalogue, cluster);
+            // Kafka would find the right offset by luck if the rows went before its copy task first ran.
+            broker.storage().failAt(StoragePoint.BEFORE_DELETE);
+            broker.start();
+            cluster.awaitUp(broker);
+            log.topic.leader(0);
+            runAsOwner(catalogue, cluster, "repair --yes").exits(0);
+            log.awaitCopyTask();
+
+            // This restart comes too early, because Kafka takes the first expired row for the start of the log.
+            cluster.restart(broker);
+            log.awaitCopyTask();
+            TwoBrokers.eventually(
+                    "a note of the rows", () -> assertThat(log.check()).contains("due for deletion"));
+            broker.storage().release(StoragePoint.BEFORE_DELETE);
+            log.awaitKeptRows();
+
+            assertThat(log.check().lines()).singleElement().asString().startsWith("no findings");
+            assertThat(log.topic.offsets(0).start()).isEqualTo(checkpointed).isLessThan(start);
+            assertThat(log.seekToTimeZero()).isEqualTo(log.topic.offsets(0).localStart());
+            assertThat(log.checkWithProbe())
+                    .containsIgnoringWhitespaces(
+                            "the log start offset may be too low",
+                            "move or restart the partition's leader",
+                            "docs/guides/recovery.md#a-backup-brings-back-deleted-rows");
+
+            cluster.restart(broker);
+            log.awaitCopyTask();
+
+            assertThat(log.topic.offsets(0).start()).isEqualTo(start);
+            assertThat(log.seekToTimeZero()).isEqualTo(start);
+            log.ledger.verify(start, "read_uncommitted");
+            assertThat(log.checkWithProbe().lines()).singleElement().asString().startsWith("no findings");
+        }
+    }
+
     private static final class Limited implements AutoCloseable {
 
         private final JdbcCatalogue catalogue;
@@ -103,6 +170,15 @@ final class ExpiredRowsBrokerTest {
         void tierMore() {
             ledger.write(RECORDS);
             topic.awaitTiered(0);
+        }
+
+        /** A new leader's copy task sets the log start offset once, just before it looks up the highest tiered offset. */
+        void awaitCopyTask() {
+            topic.await(0, "known as tiered", now -> now.latestTiered() >= 0);
+        }
+
+        long seekToTimeZero() {
+            return topic.offset(0, OffsetSpec.forTimestamp(0));
         }
 
         Map<Path, byte[]> readObjects() throws IOException {
@@ -158,9 +234,17 @@ final class ExpiredRowsBrokerTest {
                                     kept.stream().map(SegmentRecord::segmentId).toList()));
         }
 
-        /** Runs the command that the repair advises, and leaves out its notes about the broker's settings. */
         String check() {
-            return runAsOwner(catalogue, topic.cluster(), "check --no-probe --topic " + topic.name())
+            return run("check --no-probe");
+        }
+
+        String checkWithProbe() {
+            return run("check --probe");
+        }
+
+        /** Runs a command on this topic, and leaves out its notes about the broker's settings. */
+        private String run(String command) {
+            return runAsOwner(catalogue, topic.cluster(), command + " --topic " + topic.name())
                     .output()
                     .replaceAll("note: .*: broker 1: .*\n", "");
         }

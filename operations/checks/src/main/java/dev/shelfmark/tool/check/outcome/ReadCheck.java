@@ -127,7 +127,9 @@ public final class ReadCheck {
         return "cannot tell whether the tiered records of " + probe.partition().topic()
                 + " can be read, because the leader finds none by timestamp. They may have no timestamps. If"
                 + " consumers are stuck at the start of a partition whose records you have deleted, delete those"
-                + " records again";
+                + " records again. After a crash and a recovery from a backup, the log start offset may be too low, so"
+                + " move or restart the partition's leader once the expired rows are gone"
+                + " (docs/guides/recovery.md#a-backup-brings-back-deleted-rows)";
     }
 
     /** Returns the finding for a probe that has timed out, or whose failure has been confirmed. */
