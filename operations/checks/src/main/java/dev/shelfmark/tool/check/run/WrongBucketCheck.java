@@ -189,8 +189,9 @@ public final class WrongBucketCheck {
                         .anyMatch(segment -> bucket.uploadedMs(segment) >= newestLostMs)) {
             return Optional.empty();
         }
-        return Optional.of("lacks the newest tiered segment (uploaded at " + Instant.ofEpochMilli(newestLostMs)
-                + ") and at least " + Formats.count(lostMs.getCount() - 1) + " more");
+        long others = lostMs.getCount() - 1;
+        return Optional.of("lacks the newest tiered segment (uploaded at " + Instant.ofEpochMilli(newestLostMs) + ")"
+                + (others == 0 ? "" : " and at least " + Formats.count(others) + " more"));
     }
 
     private static List<SegmentRecord> rowsWithObjects(PartitionSnapshot snapshot) {
