@@ -18,6 +18,7 @@ import dev.shelfmark.tool.support.cluster.ClusterRecords;
 import dev.shelfmark.tool.support.cluster.CutoverMarker;
 import dev.shelfmark.tool.support.cluster.MarkerStatus;
 import dev.shelfmark.tool.support.cluster.Statuses;
+import dev.shelfmark.tool.support.kafka.Acls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -276,10 +277,10 @@ final class SafeguardsTest extends TieredCluster {
         shell.brokers.denied.addAll(List.of(AclOperation.WRITE, AclOperation.CREATE));
         rollBackTheTopic();
         assertThat(repair(" --yes").exits(1).err())
-                .contains("lacks Write", "'shelfmark repair --yes' with a Kafka login that may read and write");
+                .contains("lacks Write", Acls.ADVICE, "'shelfmark repair --yes' again");
 
         shell.brokers.deleteMetadataTopic();
-        assertThat(repair(" --yes").exits(1).err()).contains("with a Kafka login that may create, read and write");
+        assertThat(repair(" --yes").exits(1).err()).contains("create the topic", "'shelfmark repair --yes' again");
     }
 
     /** The cluster may have been rolled back, and this database may be an older copy. */

@@ -91,7 +91,7 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
             throw CommandException.as(
                     e,
                     "the cutover marker is still missing: " + e.getMessage()
-                            + ". To put it back, remove the cause, and run 'shelfmark repair --yes' again");
+                            + ". Remove the cause, and run 'shelfmark repair --yes' again");
         }
         session.print("put the cutover marker back: " + CutoverMarker.IN_PLACE);
     }

@@ -15,6 +15,7 @@ import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
 import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.finding.FindingType;
+import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
@@ -189,7 +190,7 @@ final class CheckCommandTest {
         AuditFixture.of(shell.store(), "deleted well", 0)
                 .put(AuditFixture.segment(DELETE_SEGMENT_FINISHED, 0, 99, Map.of(1, 0L), Duration.ofDays(2)));
         assertThat(check("--bootstrap-server", "here:1").exits(4).err())
-                .contains("lacks Describe", "has lost its disks")
+                .contains(Acls.ADVICE, "has lost its disks")
                 .hasLineCount(1);
 
         shell.topic(kept.key().topicId(), "kept", -1);
