@@ -124,7 +124,9 @@ final class ExpiredRowsBrokerTest {
             broker.start();
             cluster.awaitUp(broker);
             log.topic.leader(0);
-            runAsOwner(catalogue, cluster, "repair --yes").exits(0);
+            assertThat(runAsOwner(catalogue, cluster, "repair --yes").exits(0).output())
+                    .containsIgnoringWhitespaces(
+                            "If a broker had crashed, move or restart the leaders once that note is gone");
             log.awaitCopyTask();
 
             // This restart comes too early, because Kafka takes the first expired row for the start of the log.

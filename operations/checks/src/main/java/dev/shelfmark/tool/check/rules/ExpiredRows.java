@@ -27,6 +27,10 @@ public final class ExpiredRows {
     private static final String HOW_TO_SEE = "The rows are gone when 'shelfmark check --topic TOPIC', with the brokers,"
             + " no longer notes that segments are due for deletion, and has no findings other than SAFEGUARD_OFF";
 
+    private static final String AFTER_A_CRASH = "If a broker had crashed, move or restart the leaders once that note is"
+            + " gone, because a GAP at the start of the log can remain until you do"
+            + " (docs/guides/recovery.md#a-backup-brings-back-deleted-rows).";
+
     private ExpiredRows() {}
 
     /** The advice includes the precaution, because the heartbeats of a backup may be too old to show the need for it. */
@@ -37,7 +41,7 @@ public final class ExpiredRows {
                         + Advice.WATCH_THE_DISKS
                 : "";
         return "Expired rows are left to the brokers, which delete them once tiered storage has resumed." + precaution
-                + " " + HOW_TO_SEE + ". Do not roll back before then.";
+                + " " + HOW_TO_SEE + ". Do not roll back before then. " + AFTER_A_CRASH;
     }
 
     /**
