@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.common.utils.internals.ChildFirstClassLoader;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
@@ -14,6 +15,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 public final class Host {
 
     private static final TopicIdPartition PARTITION = new TopicIdPartition(new Uuid(1, 2), 0, "orders");
+    private static final int READ_ATTEMPTS = 30;
 
     private Host() {}
 
@@ -33,11 +35,21 @@ public final class Host {
             RemoteLogSegmentId id = RemoteLogSegmentId.generateNew(PARTITION);
             manager.addRemoteLogSegmentMetadata(new RemoteLogSegmentMetadata(id, 0, 9, 1, 1, 1, 300, Map.of(0, 0L)))
                     .get(1, TimeUnit.MINUTES);
-            System.out.println("listed the segment: "
-                    + manager.listRemoteLogSegments(PARTITION)
-                            .next()
-                            .remoteLogSegmentId()
-                            .equals(id));
+            System.out.println("listed the segment: " + firstSegment(manager).equals(id));
+        }
+    }
+
+    /** A first read can take longer than the plugin lets this thread wait, and Kafka's clients then ask again. */
+    private static RemoteLogSegmentId firstSegment(RemoteLogMetadataManager manager) throws Exception {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return manager.listRemoteLogSegments(PARTITION).next().remoteLogSegmentId();
+            } catch (ReplicaNotAvailableException e) {
+                if (attempt == READ_ATTEMPTS) {
+                    throw e;
+                }
+                TimeUnit.SECONDS.sleep(1);
+            }
         }
     }
 
