@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If a read cannot be answered now, it throws {@link ReplicaNotAvailableException}, which brokers and clients retry.
  * It never returns an empty answer instead. On the broker's remote-log-reader threads, the exception is delayed
- * briefly, because consumers retry at once. A write reports a failure through its future.
+ * briefly, because consumers retry at once. A write reports a failure through its future. Only a new upload on a
+ * broker that has lost touch with its controller gets that exception too, so that Kafka does not count a failed upload.
  *
  * <p>Thread-safe. Before {@link #configure}, reads and writes throw {@link IllegalStateException}.
  */

@@ -9,6 +9,7 @@ import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.plugin.bridge.Bridge;
 import dev.shelfmark.plugin.bridge.TopicProbe;
 import dev.shelfmark.plugin.broker.BrokerThread;
+import dev.shelfmark.plugin.broker.ControllerContact;
 import dev.shelfmark.plugin.broker.KafkaVersion;
 import dev.shelfmark.plugin.broker.LocalLogs;
 import dev.shelfmark.plugin.broker.LogDirectories;
@@ -81,6 +82,8 @@ public final class CataloguePlugin {
     private final WriteQueues queues;
     private final DeletionWrites deletions;
     private final Bridge bridge;
+    private final ControllerContact contact;
+    private final ScheduledExecutorService contactThread;
     private final BrokerCalls calls;
     private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -152,7 +155,9 @@ public final class CataloguePlugin {
                 new RetentionCycles(clusterId, localLogs, config.protectsRetention(), metrics::listShortened);
         Announcements announcements = new Announcements(clusterId, failover, catalogue, reads, deletions, metrics);
         LogStartProtection logStart = new LogStartProtection(clusterId, localLogs, metrics::listShortened);
-        this.calls = new BrokerCalls(bridge, reads, announcements, deletions, retention, logStart);
+        this.contact = new ControllerContact(clusterId, brokerId, ticker);
+        this.contactThread = environment.scheduler(brokerId, "controller-contact");
+        this.calls = new BrokerCalls(bridge, reads, announcements, deletions, retention, logStart, contact);
 
         watchSafeguards(watch.safeguards(), databaseCheck, retention);
     }
@@ -204,6 +209,9 @@ public final class CataloguePlugin {
         // answered sooner.
         Future<?> unused = background.schedule(this::publishMetrics, METRICS_AFTER_MS, TimeUnit.MILLISECONDS);
         new Purges(config, store, gate, background, environment.ticker()).start();
+        if (config.protectsRetention() && environment.hasJmx()) {
+            contact.watchOn(contactThread);
+        }
         LOG.info(
                 "Shelfmark {}: catalogue of cluster {} in store '{}' for broker {}",
                 ClusterWatch.VERSION,
@@ -259,6 +267,7 @@ public final class CataloguePlugin {
         close("watch", watch::close);
         close("journal", failover::close);
         close("background work", background::shutdownNow);
+        close("watch of the controller", contactThread::shutdownNow);
         close("loader", loads::shutdownNow);
         close("readers", readers::shutdownNow);
         close("store", store::close);

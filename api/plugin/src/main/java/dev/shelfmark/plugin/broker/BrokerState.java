@@ -1,9 +1,5 @@
 package dev.shelfmark.plugin.broker;
 
-import java.lang.management.ManagementFactory;
-import javax.management.JMException;
-import javax.management.ObjectName;
-
 /** Reads from Kafka's metrics how far this broker has started. */
 public final class BrokerState {
     private static final String MBEAN = "kafka.server:type=KafkaServer,name=BrokerState";
@@ -16,11 +12,6 @@ public final class BrokerState {
      * announces partitions even then. Returns false if a JMX filter hides the metric.
      */
     public static boolean isStarting() {
-        try {
-            Object state = ManagementFactory.getPlatformMBeanServer().getAttribute(new ObjectName(MBEAN), "Value");
-            return state instanceof Number number && number.intValue() == STARTING;
-        } catch (JMException hidden) {
-            return false;
-        }
+        return Jmx.read(MBEAN, "Value").orElse(-1) == STARTING;
     }
 }

@@ -1,10 +1,7 @@
 package dev.shelfmark.plugin.broker;
 
-import java.lang.management.ManagementFactory;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
-import javax.management.JMException;
-import javax.management.ObjectName;
 
 /**
  * Kafka's metrics of a log. They carry only the partition's name, and stay with the first log that the broker loaded
@@ -54,14 +51,6 @@ record LogMetrics(String topic, int partition) {
     }
 
     private OptionalLong read(String metric) {
-        try {
-            ObjectName name =
-                    new ObjectName(MBEANS + ",name=" + metric + ",topic=" + topic + ",partition=" + partition);
-            return ManagementFactory.getPlatformMBeanServer().getAttribute(name, "Value") instanceof Number value
-                    ? OptionalLong.of(value.longValue())
-                    : OptionalLong.empty();
-        } catch (JMException hidden) {
-            return OptionalLong.empty();
-        }
+        return Jmx.read(MBEANS + ",name=" + metric + ",topic=" + topic + ",partition=" + partition, "Value");
     }
 }

@@ -5,6 +5,7 @@ import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.kafka.TopicCall;
 import dev.shelfmark.plugin.bridge.Bridge;
 import dev.shelfmark.plugin.broker.BrokerThread;
+import dev.shelfmark.plugin.broker.ControllerContact;
 import dev.shelfmark.plugin.broker.LogStartProtection;
 import dev.shelfmark.plugin.broker.MetadataThread;
 import dev.shelfmark.plugin.broker.RetentionCycles;
@@ -25,7 +26,8 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 /**
  * The entry point for Kafka's reads, writes and leadership callbacks. Each method implements one call for both sources
  * of truth, and the {@link Bridge} chooses between them. Lists also pass through {@link RetentionCycles} and
- * {@link LogStartProtection}, which keep Kafka from deleting too much. Thread-safe.
+ * {@link LogStartProtection}, which keep Kafka from deleting too much, and {@link ControllerContact} holds back a leader
+ * that Kafka may have replaced. Thread-safe.
  */
 public final class BrokerCalls {
 
@@ -36,6 +38,7 @@ public final class BrokerCalls {
     private final DeletionWrites deletions;
     private final RetentionCycles retention;
     private final LogStartProtection logStart;
+    private final ControllerContact contact;
 
     public BrokerCalls(
             Bridge bridge,
@@ -43,16 +46,19 @@ public final class BrokerCalls {
             Announcements announcements,
             DeletionWrites deletions,
             RetentionCycles retention,
-            LogStartProtection logStart) {
+            LogStartProtection logStart,
+            ControllerContact contact) {
         this.bridge = bridge;
         this.reads = reads;
         this.announcements = announcements;
         this.deletions = deletions;
         this.retention = retention;
         this.logStart = logStart;
+        this.contact = contact;
     }
 
     public CompletableFuture<Void> add(RemoteLogSegmentMetadata segment) {
+        contact.checkUpload();
         TopicIdPartition partition = segment.topicIdPartition();
         retention.onUpload(partition, segment.startOffset());
         return bridge.write(new WriteRequest(
@@ -108,6 +114,10 @@ public final class BrokerCalls {
                     Read.LIST,
                     () -> isDeletion ? reads.listForDeletion(partition) : reads.list(partition),
                     topic -> topic.listRemoteLogSegments(partition));
+            if (!isDeletion) {
+                // We check after the read, because the broker may have been replaced while the store was slow.
+                contact.checkRetention();
+            }
             return LogStartProtection.highestFirst(retention.begin(partition, segments));
         } catch (ReplicaNotAvailableException e) {
             if (isDeletion) {

@@ -15,6 +15,7 @@ import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.plugin.bridge.SwitchableProvider.Server;
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.Retention;
@@ -50,6 +51,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -57,6 +59,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.ReplicaNotAvailableException;
+import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.server.log.remote.metadata.storage.TopicBasedRemoteLogMetadataManager;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
@@ -87,10 +90,23 @@ final class BridgeTest {
     private volatile TopicProbe.Result probed = TopicProbe.Result.STARTABLE;
     private volatile long freeHeapBytes = Long.MAX_VALUE;
     private final AtomicInteger probes = new AtomicInteger();
+    private final FakeController controller = new FakeController();
     private final CatalogueRemoteLogMetadataManager broker = Plugins.probing(this::probe, new DirectReads() {
         @Override
         public long freeHeapBytes() {
             return freeHeapBytes;
+        }
+
+        @Override
+        public Ticker ticker() {
+            return controller::nanoTime;
+        }
+
+        @Override
+        public ScheduledExecutorService scheduler(int brokerId, String purpose) {
+            return purpose.equals("controller-contact")
+                    ? controller.samplingThread()
+                    : super.scheduler(brokerId, purpose);
         }
     });
     private ServerSocket listener;
@@ -248,6 +264,50 @@ final class BridgeTest {
                 .forEachRemaining(
                         segment -> ids.add(segment.remoteLogSegmentId().id()));
         return ids;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"READY", "IMPORTING"})
+    void withoutItsControllerABrokerReadsAndFinishesButBeginsNothing(ClusterState state) throws Exception {
+        start(state, "migration.lease.ms", "60000");
+        soon(() -> assertThat(listed()).isEmpty());
+        RemoteLogSegmentMetadata begun = started(0);
+        done(broker.addRemoteLogSegmentMetadata(begun));
+        Metrics published = controller.publish();
+        try (published) {
+            controller.sendRecords();
+            controller.fallSilent();
+
+            assertThatThrownBy(() -> done(broker.addRemoteLogSegmentMetadata(started(10))))
+                    .isInstanceOf(ReplicaNotAvailableException.class);
+            done(broker.updateRemoteLogSegmentMetadata(finished(begun)));
+            assertThat(patiently(() -> broker.remoteLogSegmentMetadata(partition, 0, 5)))
+                    .isPresent();
+            assertThat(patiently(() -> broker.listRemoteLogSegments(partition, 0)))
+                    .hasNext();
+            assertThatThrownBy(this::aSecondCycleMayExpire).hasMessageContaining("has lost touch with its controller");
+
+            controller.sendRecords();
+            done(broker.addRemoteLogSegmentMetadata(started(10)));
+            assertThat(aSecondCycleMayExpire()).isTrue();
+
+            // Kafka never repeats the deletion of a topic.
+            controller.fallSilent();
+            onMetadataThread(() -> assertThat(patiently(this::listed)).hasSize(2));
+        }
+    }
+
+    @Test
+    void withoutTheProtectionOfRetentionNothingWaitsForTheController() throws Exception {
+        start(ClusterState.READY, "retention.protection.enable", "false");
+        Metrics published = controller.publish();
+        try (published) {
+            controller.sendRecords();
+            controller.fallSilent();
+
+            done(broker.addRemoteLogSegmentMetadata(started(0)));
+            assertThat(aSecondCycleMayExpire()).isTrue();
+        }
     }
 
     /** Kafka asks for the highest offset once, and from then on knows it from its own uploads. */

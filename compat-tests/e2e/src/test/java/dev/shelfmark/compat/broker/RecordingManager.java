@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import dev.shelfmark.CatalogueRemoteLogMetadataManager;
 import dev.shelfmark.compat.broker.Call.Kind;
 import dev.shelfmark.kafka.KafkaExceptions;
+import dev.shelfmark.plugin.broker.ControllerMetricsReader;
 import dev.shelfmark.plugin.broker.LogMetricsReader;
 import java.nio.file.Path;
 import java.util.Iterator;
@@ -36,6 +37,7 @@ public final class RecordingManager extends CatalogueRemoteLogMetadataManager {
 
     private final Path directory = Path.of(System.getProperty(DIRECTORY_PROPERTY));
     private final Map<RemoteLogSegmentId, Long> startOffsets = new ConcurrentHashMap<>();
+    private volatile int brokerId;
 
     @Override
     public synchronized void configure(Map<String, ?> configs) {
@@ -46,6 +48,8 @@ public final class RecordingManager extends CatalogueRemoteLogMetadataManager {
             log.append(Kind.CONFIGURE, String.valueOf(e.getMessage()));
             throw e;
         }
+        brokerId =
+                Integer.parseInt(String.valueOf(configs.get(configs.containsKey("node.id") ? "node.id" : "broker.id")));
         log.append(Kind.CONFIGURE, "");
     }
 
@@ -132,6 +136,8 @@ public final class RecordingManager extends CatalogueRemoteLogMetadataManager {
             throws RemoteStorageException {
         beforeRead(Kind.LIST, partition, "");
         logOf(partition).append(Kind.METRICS, LogMetricsReader.read(partition.topic(), partition.partition()));
+        ControllerMetricsReader.read(brokerId)
+                .forEach((metric, value) -> new CallLog(directory, metric).append(Kind.METRICS, value.toString()));
         return new WatchedList(super.listRemoteLogSegments(partition), logOf(partition));
     }
 

@@ -1,8 +1,12 @@
 package dev.shelfmark.compat.broker;
 
+import static dev.shelfmark.compat.broker.StaleLeaderBrokerTest.IN_TOUCH;
+import static dev.shelfmark.compat.broker.TwoBrokers.eventually;
 import static dev.shelfmark.compat.versions.NotTested.prepare;
 import static dev.shelfmark.compat.versions.NotTested.prepared;
 import static dev.shelfmark.compat.versions.Reasons.explained;
+import static dev.shelfmark.plugin.broker.ControllerMetricsReader.ANSWERS;
+import static dev.shelfmark.plugin.broker.ControllerMetricsReader.OFFSET;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.compat.broker.Call.Kind;
@@ -11,6 +15,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.MethodOrderer;
@@ -18,7 +24,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/** What Kafka tells the plugin when a broker starts and stops. */
+/** What Kafka tells the plugin when a broker or its controller starts and stops. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 abstract class StartAndStopScenarios extends KafkaScenarios {
     /** Long, so that the original has time to answer the replacement's questions on a busy machine. */
@@ -106,6 +112,49 @@ abstract class StartAndStopScenarios extends KafkaScenarios {
                                 .all(),
                         "reassigning"));
         return topic;
+    }
+
+    @Test
+    @Order(2)
+    void showsWhetherTheControllerAnswers() {
+        TieredTopic topic = shared.create(TopicSpec.named("unattended", 1));
+        Broker controller = shared.cluster().controller().orElseThrow();
+        for (String metric : List.of(OFFSET, ANSWERS)) {
+            eventually(
+                    metric + " to keep changing",
+                    () -> assertThat(recentValues(metric)).hasSizeGreaterThan(3));
+        }
+        StaleLeaderBrokerTest.awaitReport(broker(1), IN_TOUCH);
+        try (Ledger ledger = new Ledger(topic, 0)) {
+            write(ledger, RECORDS);
+            shared.awaitTiered(topic);
+            Set<String> uploaded = topic.remoteSegments(0);
+
+            controller.kill();
+            try {
+                StaleLeaderBrokerTest.awaitReport(broker(1), "has lost touch with its controller");
+                write(ledger, RECORDS);
+                ledger.verify();
+                SingleBroker.stays(
+                        "uploads to wait",
+                        () -> assertThat(topic.remoteSegments(0)).isEqualTo(uploaded));
+                eventually(
+                        ANSWERS + " to stand still",
+                        () -> assertThat(recentValues(ANSWERS)).hasSize(1));
+            } finally {
+                controller.start();
+            }
+        }
+        explained("Kafka does not repeat an upload that had to wait for the controller", () -> topic.awaitTiered(0));
+    }
+
+    /** Returns the different values among broker 1's last ten readings of a metric, one from each retention cycle. */
+    private Set<String> recentValues(String metric) {
+        List<Call> readings = shared.calls(metric).of(broker(1), Kind.METRICS);
+        return readings.stream()
+                .skip(Math.max(0, readings.size() - 10))
+                .map(Call::detail)
+                .collect(Collectors.toSet());
     }
 
     /** As when an orchestrator starts a broker's successor too early. It comes last, since the original stays stopped. */
