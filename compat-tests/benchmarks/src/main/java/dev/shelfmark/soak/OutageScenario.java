@@ -22,7 +22,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Kills and freezes brokers, while the database is unreachable or works only in part. */
+/** Kills, freezes and cuts off brokers, while the database is unreachable or works only in part. */
 final class OutageScenario implements Scenario {
 
     private static final int POOL_SIZE = 4;
@@ -99,12 +99,14 @@ final class OutageScenario implements Scenario {
         for (int turn = 0; run.running() && !end.passed(); turn++) {
             Broker broker = run.cluster().broker(1 + brokerFaults.nextInt(3));
             Duration lasting = Duration.ofMillis(500 + brokerFaults.nextInt(9_500));
-            if (turn % 2 == 0) {
+            if (turn % 3 == 0) {
                 run.note("kill " + broker + " for " + lasting.toMillis() + " ms");
                 broker.kill();
                 pause(lasting);
                 broker.start();
                 run.cluster().awaitUp(broker);
+            } else if (turn % 3 == 1) {
+                run.cutOffLeader(lasting);
             } else {
                 run.note("freeze " + broker + " for " + lasting.toMillis() + " ms");
                 broker.pause();

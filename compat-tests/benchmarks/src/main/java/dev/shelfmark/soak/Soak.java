@@ -25,8 +25,9 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         usageHelpAutoWidth = true,
         description = {
-            "Runs three Kafka brokers with Shelfmark, kills and freezes them, takes the database away, and checks that"
-                    + " every record can be read and that the catalogue and the remote storage agree.",
+            "Runs three Kafka brokers with Shelfmark, kills and freezes them, cuts them off from Kafka, takes the"
+                    + " database away, and checks that every record can be read and that the catalogue and the remote"
+                    + " storage agree.",
             "Exit codes: 0 no fault found, 1 a fault found."
         })
 public final class Soak implements Callable<Integer> {

@@ -3,6 +3,7 @@ package dev.shelfmark.soak;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.catalogue.rules.MetadataEvent;
+import dev.shelfmark.compat.broker.Broker;
 import dev.shelfmark.compat.broker.Ledger;
 import dev.shelfmark.compat.broker.TestCluster;
 import dev.shelfmark.compat.broker.TierOffsets;
@@ -65,6 +66,7 @@ final class SoakRun implements AutoCloseable {
         this.catalogue = catalogue;
         cluster = TestCluster.builder()
                 .brokers(3)
+                .cuttable()
                 .catalogue(catalogue.brokerProperties(scenario.brokerSettings()))
                 .startAsNew(catalogue);
         begin = System.nanoTime();
@@ -191,6 +193,23 @@ final class SoakRun implements AutoCloseable {
 
     private static void retain(TieredTopic topic, int segments) {
         topic.configure("retention.bytes", Integer.toString(segments * TopicSpec.SEGMENT_BYTES));
+    }
+
+    /**
+     * Cuts a leader off from Kafka until some time after it has been replaced. The test's clients lose it too. It leads the
+     * topic whose limit keeps changing, so it would go on deleting by a limit that is out of date.
+     */
+    void cutOffLeader(Duration afterElection) {
+        Broker leader = shortened.leader(0);
+        note("cut " + leader + " off from Kafka until " + afterElection.toMillis() + " ms after it is replaced");
+        cluster.network().cutOff(leader);
+        try {
+            cluster.awaitDown(leader);
+            pause(afterElection);
+        } finally {
+            cluster.network().heal();
+        }
+        cluster.awaitUp(leader);
     }
 
     /** Simulates a database that loses an acknowledged commit. */
