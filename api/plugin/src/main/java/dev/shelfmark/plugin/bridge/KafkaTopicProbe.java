@@ -97,6 +97,8 @@ public final class KafkaTopicProbe implements TopicProbe {
         // Without a client id, Kafka generates a unique one, so our metrics cannot clash with those of the manager's
         // clients.
         settings.remove(AdminClientConfig.CLIENT_ID_CONFIG);
+        // A limit that was meant for the producer would make our admin client give up at the first retriable error.
+        settings.remove(AdminClientConfig.RETRIES_CONFIG);
         return settings;
     }
 

@@ -41,7 +41,9 @@ final class ClientFilesBrokerTest {
         SkippedBackEnds.abortIfNamed("postgres");
         try (JdbcCatalogue catalogue = JdbcCatalogue.start();
                 TestCluster cluster = TestCluster.builder().start()) {
-            TieredTopic topic = cluster.create(TopicSpec.named("orders", 1));
+            TieredTopic topic = cluster.create(TopicSpec.named("keep", 1));
+            // With these two names, an admin client without retries has failed even on a healthy cluster.
+            cluster.create(TopicSpec.named("size", 1));
             ShelfmarkCommand shelfmark = ShelfmarkCommand.in(
                             cluster.directory().resolve("tool"), catalogue.ownerSettings(), cluster.bootstrapServers())
                     .withJavaOptions("-DZstdNativePath=/missing");
@@ -67,6 +69,7 @@ final class ClientFilesBrokerTest {
                                 .contains(key);
                     }
 
+                    run(shelfmark, command, "--dry-run", OVERRIDDEN).exits(0);
                     run(shelfmark, command, "--yes", OVERRIDDEN).exits(0);
 
                     ledger.write(150);

@@ -62,6 +62,8 @@ public record KafkaConnection(String bootstrapServers, Properties clientProperti
         settings.put(REQUEST_TIMEOUT, request);
         settings.put(CALL_TIMEOUT, call);
         clientProperties.stringPropertyNames().forEach(key -> settings.put(key, clientProperties.getProperty(key)));
+        // The admin client needs retries even on a healthy cluster, and so does an idempotent producer.
+        settings.remove("retries");
         settings.put("bootstrap.servers", bootstrapServers);
         settings.putIfAbsent("client.id", "shelfmark-command");
         // Do not send client metrics to the brokers.
@@ -101,7 +103,6 @@ public record KafkaConnection(String bootstrapServers, Properties clientProperti
     KafkaProducer<byte[], byte[]> producer(Duration longestBlock) {
         Map<String, Object> settings = settings();
         settings.remove("transactional.id");
-        settings.remove("retries");
         settings.put(IN_FLIGHT, atMost(IN_FLIGHT, MOST_IN_FLIGHT_IF_IDEMPOTENT));
         settings.put("acks", "all");
         settings.put("enable.idempotence", true);
