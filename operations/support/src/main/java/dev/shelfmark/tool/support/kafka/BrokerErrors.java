@@ -201,7 +201,22 @@ final class BrokerErrors {
                             + " -Djava.security.auth.login.config=FILE into SHELFMARK_JAVA_OPTS, because KAFKA_OPTS is not read",
                     cause);
         }
-        return CommandException.usage(settings + reason(failure, cause), cause);
+        String why = settingOfClassIn(message, connection.clientProperties())
+                .map(key -> "this command cannot use a class in " + key + " (" + Causes.describeRoot(cause) + ")")
+                .orElseGet(() -> reason(failure, cause));
+        return CommandException.usage(settings + why, cause);
+    }
+
+    /** Kafka names a class that has the wrong type or constructor, but not the setting that lists the class. */
+    private static Optional<String> settingOfClassIn(String message, Properties settings) {
+        return settings.stringPropertyNames().stream()
+                .filter(key -> Stream.of(settings.getProperty(key).strip().split("\\s*,\\s*"))
+                        .anyMatch(name -> message.contains(name) && isClass(name)))
+                .findFirst();
+    }
+
+    private static boolean isClass(String name) {
+        return ClassLoader.getSystemResource(name.replace('.', '/') + ".class") != null;
     }
 
     /** Returns a class that the settings name, or that such a class needs, if it is not on the class path. */
@@ -216,9 +231,7 @@ final class BrokerErrors {
                 .matcher(settings.getProperty(SaslConfigs.SASL_JAAS_CONFIG, ""))
                 .results()
                 .map(found -> found.group(1));
-        return Stream.concat(handlers, modules)
-                .filter(name -> ClassLoader.getSystemResource(name.replace('.', '/') + ".class") == null)
-                .findFirst();
+        return Stream.concat(handlers, modules).filter(name -> !isClass(name)).findFirst();
     }
 
     /** Returns the cause's message, preceded by that of Kafka's wrapper if it says which file could not be loaded. */
