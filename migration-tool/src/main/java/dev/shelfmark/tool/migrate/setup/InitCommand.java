@@ -117,7 +117,7 @@ public final class InitCommand extends ToolCommand {
         try (Brokers kafka = brokers.connect(context(), clusterId)) {
             if (kafka == null) {
                 register(administration, confirmedByOperator());
-                askForSecondRun("no broker was contacted");
+                err().next(secondRunAdvice("no broker was contacted"));
             } else {
                 if (administration.schema().current() > 0) {
                     ClusterIdentity identity = new ClusterIdentity(target().store(), kafka);
@@ -204,7 +204,9 @@ public final class InitCommand extends ToolCommand {
                 return;
             }
             if (!brokersHaveThePlugin) {
-                askForSecondRun("Kafka's own manager may be using " + MetadataTopic.NAME);
+                err().next(secondRunAdvice("Kafka's own manager may be using " + MetadataTopic.NAME)
+                        + ". If they run it already, they may be hiding their settings from this login. "
+                        + Acls.ADVICE);
                 return;
             }
             CutoverMarker.expiryWarning(kafka).ifPresent(err()::warning);
@@ -220,10 +222,9 @@ public final class InitCommand extends ToolCommand {
         out().println(CutoverMarker.WRITTEN);
     }
 
-    private void askForSecondRun(String why) {
-        err().next("the cutover marker was not written, because " + why
-                + ". Once the brokers run the plugin, run 'shelfmark init' again with their address. If"
-                + " they run it already, they may be hiding their settings from this login. " + Acls.ADVICE);
+    private static String secondRunAdvice(String why) {
+        return "the cutover marker was not written, because " + why
+                + ". Once the brokers run the plugin, run 'shelfmark init' again with their address";
     }
 
     /** Reports that the cluster is already registered. Fails unless it is ready. */

@@ -96,7 +96,9 @@ class InitCommandTest {
         assertThat(shell.runConfigured("init --no-broker-check --cluster " + Shell.CLUSTER)
                         .exits(0)
                         .err())
-                .contains("cutover marker", cure);
+                .isEqualToIgnoringWhitespace(
+                        "next: the cutover marker was not written, because no broker was contacted."
+                                + " Once the brokers run the plugin, run 'shelfmark init' again with their address");
         assertThat(shell.runConfigured("state --bootstrap-server broker:9092").err())
                 .contains("there is no cutover marker", cure);
         shell.localStart(UUID.randomUUID(), "orders", 2, 300);
@@ -175,7 +177,8 @@ class InitCommandTest {
     void anEmptyTopicIsMarkedOnlyWhenNoBrokerRunsKafkasManager() {
         shell.brokers.createMetadataTopic(50, (short) 1);
 
-        assertThat(shell.runConfigured(INIT).exits(0).err()).contains("cutover marker", "'shelfmark init'");
+        assertThat(shell.runConfigured(INIT).exits(0).err())
+                .contains("cutover marker", "'shelfmark init'", "hiding their settings");
         assertThat(shell.brokers.records()).isEmpty();
 
         shell.brokers.settings.put(1, PLUGIN);
