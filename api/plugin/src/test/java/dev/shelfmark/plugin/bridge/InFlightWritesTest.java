@@ -57,6 +57,7 @@ final class InFlightWritesTest {
     @Test
     void aWriteOfTheLongLeaseHoldsUpARollbackThatReusesItsRevision() {
         writes.onPoll(new ClusterSnapshot(ClusterState.READY, "", 6, false, Duration.ofDays(1), System.nanoTime()));
+        assertThat(writes.acknowledgement("")).isEqualTo(new Acknowledgement(ClusterState.READY, 6, ""));
         assertThat(writes.beginIfSettled()).isPresent();
 
         assertThat(poll(ClusterState.READY, 6, "").state()).isNull();

@@ -19,6 +19,7 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.Retention;
+import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import java.lang.reflect.InvocationTargetException;
@@ -170,6 +171,12 @@ final class WriteQueuesTest {
     /** Holds back the writers' tasks and their retries until the test runs them. Deadlines pass as usual. */
     private static final class Steps implements PluginEnvironment {
         private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+        private volatile Duration skipped = Duration.ZERO;
+
+        @Override
+        public Ticker ticker() {
+            return () -> System.nanoTime() + skipped.toNanos();
+        }
 
         @Override
         public ThreadPoolExecutor pool(int brokerId, String purpose, int threads, int maxQueued) {
@@ -222,6 +229,37 @@ final class WriteQueuesTest {
         } finally {
             paused.close(Deadline.in(Duration.ZERO));
         }
+    }
+
+    /** A partition's deletion accepts its steps only in order, so a step that overtakes another is refused. */
+    @Test
+    void theWritesBehindAnOverdueOneKeepTheirOrder() {
+        Steps steps = new Steps();
+        WriteQueues stepped = queues(steps);
+        List<CompletableFuture<Void>> patient = new CopyOnWriteArrayList<>();
+        mayRead.countDown();
+        try {
+            CompletableFuture<Void> overdue = stepped.submit(key, report(EVENT), Duration.ofHours(1));
+            patient.add(delete(stepped, PartitionDeletion.DELETE_PARTITION_MARKED));
+            patient.add(delete(stepped, PartitionDeletion.DELETE_PARTITION_STARTED));
+            beforeRead = () -> {
+                beforeRead = () -> {};
+                patient.add(delete(stepped, PartitionDeletion.DELETE_PARTITION_FINISHED));
+                steps.skipped = Duration.ofHours(2);
+                throw new StoreException.Unavailable("the database is down", null);
+            };
+
+            assertThat(steps.run()).isZero();
+
+            fails(overdue, "the database is down");
+            assertThat(patient).hasSize(3).allSatisfy(write -> assertThat(write).isCompleted());
+        } finally {
+            stepped.close(Deadline.in(Duration.ZERO));
+        }
+    }
+
+    private CompletableFuture<Void> delete(WriteQueues target, PartitionDeletion step) {
+        return target.submit(key, report(new MetadataEvent.DeletePartition(step, 1, 1)), Duration.ofDays(1));
     }
 
     /** An error whose message cannot be built, as when memory has run out. */
