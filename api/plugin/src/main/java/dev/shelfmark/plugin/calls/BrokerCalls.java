@@ -109,15 +109,14 @@ public final class BrokerCalls {
     public Iterator<RemoteLogSegmentMetadata> list(TopicIdPartition partition) throws RemoteStorageException {
         retention.end();
         boolean isDeletion = metadataThread.isCalling();
+        if (!isDeletion) {
+            contact.checkRetention();
+        }
         try {
             Iterator<RemoteLogSegmentMetadata> segments = read(
                     Read.LIST,
                     () -> isDeletion ? reads.listForDeletion(partition) : reads.list(partition),
                     topic -> topic.listRemoteLogSegments(partition));
-            if (!isDeletion) {
-                // We check after the read, because the broker may have been replaced while the store was slow.
-                contact.checkRetention();
-            }
             return LogStartProtection.highestFirst(retention.begin(partition, segments));
         } catch (ReplicaNotAvailableException e) {
             if (isDeletion) {
@@ -138,6 +137,10 @@ public final class BrokerCalls {
                 Read.LIST_EPOCH,
                 () -> reads.list(partition, epoch),
                 topic -> topic.listRemoteLogSegments(partition, epoch));
+        if (retention.isRunningOn(partition)) {
+            // Kafka selects what to delete from this list, and the store may have been slow since the cycle began.
+            contact.checkRetention();
+        }
         return retention.ofEpoch(partition, segments);
     }
 

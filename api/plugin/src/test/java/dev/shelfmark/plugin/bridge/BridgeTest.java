@@ -285,7 +285,8 @@ final class BridgeTest {
                     .isPresent();
             assertThat(patiently(() -> broker.listRemoteLogSegments(partition, 0)))
                     .hasNext();
-            assertThatThrownBy(this::aSecondCycleMayExpire).hasMessageContaining("has lost touch with its controller");
+            assertThatThrownBy(() -> onRetentionThread(this::listed))
+                    .hasMessageContaining("has lost touch with its controller");
 
             controller.sendRecords();
             done(broker.addRemoteLogSegmentMetadata(started(10)));
@@ -295,6 +296,29 @@ final class BridgeTest {
             controller.fallSilent();
             onMetadataThread(() -> assertThat(patiently(this::listed)).hasSize(2));
         }
+    }
+
+    @Test
+    void withoutItsControllerASlowCycleSelectsNoSegments() {
+        start(ClusterState.READY);
+        Metrics published = controller.publish();
+        try (published) {
+            controller.sendRecords();
+            Callable<?> slowCycle = () -> {
+                patiently(this::listed);
+                controller.fallSilent();
+                return broker.listRemoteLogSegments(partition, 0);
+            };
+
+            assertThatThrownBy(() -> onRetentionThread(slowCycle))
+                    .hasMessageContaining("has lost touch with its controller");
+        }
+    }
+
+    private static void onRetentionThread(Callable<?> cycle) throws Exception {
+        FutureTask<?> task = new FutureTask<>(cycle);
+        new Thread(task, "kafka-rlm-expiration-thread-pool-0").start();
+        task.get(SOON.toSeconds(), TimeUnit.SECONDS);
     }
 
     @Test

@@ -89,7 +89,8 @@ final class StaleLeaderBrokerTest {
 
     /** One topic for each thing that can happen during a cut. All begin with broker 1 as their leader. */
     static final class Topics implements AutoCloseable {
-        private static final int RECORDS = 400;
+        /** Nearly fills the tenth segment, so that a few more records close it. */
+        private static final int RECORDS = 430;
 
         /** Leaves time for the election, and for raising a limit afterwards. */
         private static final Duration UNTIL_EXPIRY = Duration.ofSeconds(40);
