@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Uploads and retention, as the monitor and single runs judge them on both managers. */
 final class OutcomesTest extends WatchedTopic {
@@ -289,6 +290,45 @@ final class OutcomesTest extends WatchedTopic {
         seconds(1);
         failDeletionsUpTo(1_500);
         assertThat(findings()).as("the partition is below its limit").isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void kafkasManagerAlsoLosesRecordsWhileItCannotWriteItsTopic(boolean hasStartedADeletion) {
+        partition.configure("retention.bytes=" + 16 * SEGMENT);
+        partition.tier(16);
+        partition.produce(2);
+        if (hasStartedADeletion) {
+            shell.now = shell.now.plusSeconds(30);
+            partition.report(partition.segments.get(0), DELETE_SEGMENT_STARTED);
+        }
+        partition.startAt(400);
+        watch(Manager.KAFKA, " --interval 10s");
+        pass(Duration.ofSeconds(55));
+        assertThat(findings()).as("the next event may be on its way").isEmpty();
+
+        pass(Duration.ofSeconds(10));
+
+        assertThat(findings()).containsExactly("EXPIRED_TOO_EARLY orders");
+        assertThat(kindsOf(Manager.KAFKA, "check")).containsExactly("EXPIRED_TOO_EARLY");
+        assertThat(once(Manager.KAFKA, "check").err()).contains("__remote_log_metadata", "min.insync.replicas");
+        assertThat(kindsOf(Manager.SHELFMARK, "check"))
+                .as("the plugin has no such fault")
+                .isEmpty();
+    }
+
+    @Test
+    void purgingAnIdleTopicAtItsLimitIsNoLoss() {
+        // The topic exceeds its limit by more than its last segment, but by less than its first.
+        partition.configure("retention.bytes=" + (16 * SEGMENT - 100));
+        partition.tier(16);
+        partition.size = SEGMENT / 2;
+        partition.tier(1);
+        shell.now = shell.now.plus(Duration.ofHours(1));
+
+        partition.startAt(1_700);
+
+        assertThat(kindsOf(Manager.KAFKA, "check")).isEmpty();
     }
 
     private void failDeletionsUpTo(long logStart) {

@@ -95,7 +95,9 @@ public enum FindingType {
             "Kafka has moved the log start offset past records that retention.bytes should keep, because its own"
                     + " manager counts segments that it has failed to delete. Every cycle gives up more records.",
             "Set retention.bytes=-1 on the topic now, and only then make deletions work again, because they remove"
-                    + " the last copy of those records (docs/design/kafka-retention-bug.md). "
+                    + " the last copy of those records (docs/design/kafka-retention-bug.md). Either the storage refuses"
+                    + " deletions, or the manager cannot write to __remote_log_metadata, for example because of"
+                    + " min.insync.replicas or an ACL (docs/guides/acls.md#after-a-wrong-grant). "
                     + Advice.WATCH_THE_DISKS),
     READ_TIMEOUT(
             "A leader did not read a tiered record in time, so its consumers are probably waiting too. To spare"

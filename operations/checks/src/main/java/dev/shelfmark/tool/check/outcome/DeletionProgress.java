@@ -50,6 +50,9 @@ record DeletionProgress(
     /** If no history is available, we assume that an attempt has failed when it is still unfinished after this time. */
     private static final Duration ONE_ATTEMPT = Duration.ofSeconds(5);
 
+    /** Two of Kafka's retention cycles, at their default interval. */
+    private static final Duration SILENCE = Duration.ofMinutes(1);
+
     /**
      * Describes a partition's stalled deletions.
      *
@@ -98,6 +101,12 @@ record DeletionProgress(
                         .filter(row -> row.state() == DELETE_SEGMENT_STARTED)
                         .anyMatch(row -> copy.firstDeletionAttemptsMs().getOrDefault(row.segmentId(), Long.MAX_VALUE)
                                 < row.eventTimestampMs());
+    }
+
+    /** Whether Kafka's own manager has recorded nothing about the partition lately. */
+    boolean isSilentOnKafkasManager(Instant now) {
+        long sinceMs = now.minus(SILENCE).toEpochMilli();
+        return !sources.hasDatabase() && rows.stream().allMatch(row -> row.eventTimestampMs() < sinceMs);
     }
 
     /**

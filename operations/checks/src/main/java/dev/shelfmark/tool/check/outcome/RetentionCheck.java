@@ -74,7 +74,7 @@ public final class RetentionCheck {
             PartitionSnapshot snapshot, PartitionLog log, Sizes sizes, Backlog earlier, boolean isReported) {
         RetentionProgress progress =
                 new RetentionProgress(oldestRows(snapshot.rows()), log, sizes.remoteBytes(), sizes.waitingBytes());
-        if (progress.hasExpiredTooEarly(now) && deletions(snapshot, log).isFailingOnKafkasManager()) {
+        if (isLosingRecords(progress, deletions(snapshot, log))) {
             findings.add(loss(snapshot.place(), log, progress));
         }
         RetentionProgress.Due due = progress.due(now).orElse(null);
@@ -94,6 +94,16 @@ public final class RetentionCheck {
             judge(overdue(snapshot.place(), log, due).withSince(since), log, due, backlog, overdueFor);
         }
         return new PartitionOutcome.Retention(backlog, overdueFor, sizes.remoteBytes(), progress.oldestMs());
+    }
+
+    /**
+     * A manager that cannot write its topic leaves no trace of its failed deletions. However, an idle topic is just as
+     * silent after delete-records, so silence counts only if retention had a reason of its own to begin deleting.
+     */
+    private boolean isLosingRecords(RetentionProgress progress, DeletionProgress deletions) {
+        return progress.hasExpiredTooEarly(now)
+                && (deletions.isFailingOnKafkasManager()
+                        || (deletions.isSilentOnKafkasManager(now) && progress.isOldestLeftoverDueBySize()));
     }
 
     /** Returns the rows up to the first one that an excerpt omits. */

@@ -141,9 +141,17 @@ public final class RetentionProgress {
             return false;
         }
         SegmentRecord last = leftovers.get(leftovers.size() - 1);
-        boolean bySize = last.endOffset() + 1 == log.start()
-                && retainedBytes + sizeOf(leftovers) - last.sizeInBytes() >= limits.bytes();
+        boolean bySize = last.endOffset() + 1 == log.start() && reachesLimitWithout(last);
         return bySize && !limits.deletes(last, retainedBytes, now);
+    }
+
+    /** Whether {@code retention.bytes} was right to give up the first leftover. Requires {@link #hasExpiredTooEarly}. */
+    boolean isOldestLeftoverDueBySize() {
+        return reachesLimitWithout(leftovers.get(0));
+    }
+
+    private boolean reachesLimitWithout(SegmentRecord leftover) {
+        return retainedBytes + sizeOf(leftovers) - leftover.sizeInBytes() >= limits.bytes();
     }
 
     /** The size of the log from its start offset on, or -1 if unknown. */
