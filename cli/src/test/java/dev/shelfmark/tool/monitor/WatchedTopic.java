@@ -133,6 +133,13 @@ abstract class WatchedTopic extends TieredCluster {
             }
         }
 
+        /** Tiers a segment of which neither manager has kept a trace. */
+        void tierWithoutRow() {
+            end += 100;
+            tieredEnd += 100;
+            publish();
+        }
+
         void startAt(long offset) {
             start = offset;
             publish();

@@ -41,6 +41,7 @@ import org.apache.kafka.server.log.remote.metadata.storage.serialization.RemoteL
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
+import org.jspecify.annotations.Nullable;
 
 /** The drill's table. Each cure is the step that the finding or docs/guides/monitoring.md advises. */
 final class Accidents {
@@ -516,7 +517,7 @@ final class Accidents {
     }
 
     /** Returns the key of a segment's objects, without their suffix. */
-    private static String segment(TieredTopic topic, int index) {
+    static String segment(TieredTopic topic, int index) {
         return FileTrees.names(objectsOf(topic)).stream()
                 .filter(name -> name.endsWith(".indexes"))
                 .toList()
@@ -534,17 +535,22 @@ final class Accidents {
 
     /** Deletes a segment behind the leader's back, as a stale leader would. */
     private static void loseMiddleSegment(WatchedCluster watched, TieredTopic topic) throws IOException {
-        String segment = segment(topic, MIDDLE);
+        deleteBehindTheLeader(watched.hasCatalogue() ? watched.catalogue() : null, topic, MIDDLE);
+    }
+
+    /** Deletes a segment as another broker would, in the catalogue or else in Kafka's metadata topic. */
+    static void deleteBehindTheLeader(@Nullable JdbcCatalogue catalogue, TieredTopic topic, int index)
+            throws IOException {
+        String segment = segment(topic, index);
         TopicIdPartition partition = new TopicIdPartition(topic.id(), topic.partition(0));
         Uuid id = Uuid.fromString(segment.substring(segment.indexOf('-') + 1));
-        if (watched.hasCatalogue()) {
-            watched.catalogue()
-                    .write(
-                            topic.cluster().clusterId(),
-                            partition,
-                            List.of(
-                                    Events.updated(KafkaMapping.uuid(id), SegmentState.DELETE_SEGMENT_STARTED),
-                                    Events.updated(KafkaMapping.uuid(id), SegmentState.DELETE_SEGMENT_FINISHED)));
+        if (catalogue != null) {
+            catalogue.write(
+                    topic.cluster().clusterId(),
+                    partition,
+                    List.of(
+                            Events.updated(KafkaMapping.uuid(id), SegmentState.DELETE_SEGMENT_STARTED),
+                            Events.updated(KafkaMapping.uuid(id), SegmentState.DELETE_SEGMENT_FINISHED)));
         } else {
             reportDeletionToKafka(topic, new RemoteLogSegmentId(partition, id));
         }

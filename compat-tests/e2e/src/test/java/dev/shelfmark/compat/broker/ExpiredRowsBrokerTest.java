@@ -137,7 +137,7 @@ final class ExpiredRowsBrokerTest {
             broker.storage().release(StoragePoint.BEFORE_DELETE);
             log.awaitKeptRows();
 
-            assertThat(log.check().lines()).singleElement().asString().startsWith("no findings");
+            assertThat(log.check()).contains("1 x UNREADABLE_TOPIC", "\"offset\":" + start + "}");
             assertThat(log.topic.offsets(0).start()).isEqualTo(checkpointed).isLessThan(start);
             assertThat(log.seekToTimeZero()).isEqualTo(log.topic.offsets(0).localStart());
             assertThat(log.checkWithProbe())

@@ -88,6 +88,7 @@ public final class FindingsTable implements AutoCloseable {
     private final Set<String> warnings = new TreeSet<>();
     private final List<String> resets = new ArrayList<>();
     private final List<String> deletions = new ArrayList<>();
+    private final List<String> logStarts = new ArrayList<>();
 
     FindingsTable(SessionOptions options, Advice advice, PrintWriter out, ProgressDisplay messages) {
         this.rows = options.output
@@ -111,6 +112,8 @@ public final class FindingsTable implements AutoCloseable {
             if (movesConsumers(finding) && resets.size() < MAX_RESETS) {
                 resets.add(command(finding));
                 deletions.add(deleteRecordsCommand(finding));
+            } else if (finding.action() instanceof Finding.MoveLogStart) {
+                logStarts.add(command(finding));
             }
         }
         groups.forEach((key, same) -> print(same, key.outcome()));
@@ -161,6 +164,9 @@ public final class FindingsTable implements AutoCloseable {
                     + finding.place().partition() + " --reset-offsets --to-offset "
                     + (Objects.requireNonNull(finding.endOffset()) + 1) + " --execute";
         }
+        if (finding.action() instanceof Finding.MoveLogStart) {
+            return deleteRecordsCommand(finding);
+        }
         return hasCommand(finding) ? finding.cause().command().replace(" TOPIC", " " + topic) : "";
     }
 
@@ -192,6 +198,10 @@ public final class FindingsTable implements AutoCloseable {
     public void close() {
         rows.close();
         counts.keySet().stream().map(FindingCause::kind).distinct().sorted().forEach(this::explain);
+        if (!logStarts.isEmpty()) {
+            messages.line("To move the log start offsets past the records that are already gone, run:");
+            logStarts.forEach(command -> messages.line("    " + command));
+        }
         if (!resets.isEmpty()) {
             messages.line("If a gap cannot be filled, stop each consumer group that has reached it and move the"
                     + " group past it (--wide shows all commands):");

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.monitor;
 
+import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.check.outcome.PartitionOutcome;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
@@ -27,7 +28,7 @@ import java.util.stream.LongStream;
 final class Metrics implements MultiCollector {
 
     private enum Gauge {
-        TOPIC_READABLE("1 if a leader has recently read a tiered record of the topic, and 0 if one keeps failing to."),
+        TOPIC_READABLE("1 if a leader has recently read a tiered record of the topic, and 0 if consumers get stuck."),
         TOPIC_UPLOAD_LAG_SECONDS(
                 "How long the oldest closed segment has waited for its upload, beyond the topic's own delay."),
         TOPIC_FIRST_RECORD_AGE_SECONDS("The age of the topic's oldest tiered record."),
@@ -100,15 +101,24 @@ final class Metrics implements MultiCollector {
         Samples samples = new Samples();
         Rounds.Result round = rounds.result(now);
         addTopics(round, samples);
-        probes.readable(now)
-                .forEach((topic, readable) ->
-                        samples.add(Gauge.TOPIC_READABLE, labels(probes.clusterId(), topic), readable ? 1 : 0));
+        readable(round, now)
+                .forEach((labels, isReadable) -> samples.add(Gauge.TOPIC_READABLE, labels, isReadable ? 1 : 0));
         findings().entries().forEach((key, entry) -> samples.add(Gauge.FINDINGS, labels(key), (double) entry.count()));
         addHealth("round", round.health(), samples);
         addHealth("full", full.health(), samples);
         samples.add(Gauge.MONITOR_PROBING, Labels.EMPTY, probes.isProbing() ? 1 : 0);
         samples.add(Gauge.MONITOR_START_TIMESTAMP_SECONDS, Labels.EMPTY, (double) started.getEpochSecond());
         return samples.build();
+    }
+
+    /** A probe skips offsets that are in no segment, whereas consumers get stuck there, so a round overrules it. */
+    private Map<Labels, Boolean> readable(Rounds.Result round, Instant now) {
+        Map<Labels, Boolean> topics = new HashMap<>();
+        probes.readable(now).forEach((topic, isReadable) -> topics.put(labels(probes.clusterId(), topic), isReadable));
+        round.findings().entries().keySet().stream()
+                .filter(key -> key.kind() == FindingType.UNREADABLE_TOPIC || key.kind() == FindingType.GAP)
+                .forEach(key -> topics.put(labels(key.cluster(), key.topic()), false));
+        return topics;
     }
 
     private static Labels labels(String cluster, String topic) {

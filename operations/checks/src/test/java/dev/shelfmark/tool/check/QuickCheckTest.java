@@ -195,8 +195,7 @@ final class QuickCheckTest {
                 .build());
         tier(50, 99);
 
-        check().exits(0);
-        check("--quick").exits(0);
+        bothFind(FindingCause.DELETED_LOG_START);
     }
 
     @Test

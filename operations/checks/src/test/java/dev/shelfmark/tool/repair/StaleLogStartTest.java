@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.UUID;
 import org.apache.kafka.common.TopicIdPartition;
 import org.junit.jupiter.api.Test;
@@ -90,6 +91,23 @@ final class StaleLogStartTest extends TieredCluster {
         delete(second);
 
         assertNothingLost();
+    }
+
+    @Test
+    void aLeaderThatKeepsItsStaleStartHoldsUpNoRecoveryRepairOrCleaning() {
+        SegmentRecord first = finish(segment(0, 19));
+        whole(segment(20, 29));
+        delete(first);
+        latestTiered(29);
+
+        repair(" --yes").exits(0);
+        assertThat(state()).isEqualTo(ClusterState.READY);
+        assertThat(kinds()).containsExactly("UNREADABLE_TOPIC");
+
+        List<SegmentRecord> before = rows();
+        withoutPausing(() -> repair(" --yes")).exits(0);
+        clean("").exits(0);
+        assertThat(rows()).isEqualTo(before);
     }
 
     @Test

@@ -102,6 +102,9 @@ public record Finding(
     /** The operator moves consumer groups past offsets that are known to be lost. No Shelfmark command does this. */
     public record MoveConsumers() implements Action {}
 
+    /** The operator moves the log start offset past offsets that are known to be gone. No Shelfmark command does this. */
+    public record MoveLogStart() implements Action {}
+
     public static Finding of(FindingCause cause, Place place, String detail) {
         return new Finding(cause, place, null, null, null, null, null, detail, null, 0, "");
     }

@@ -87,6 +87,7 @@ public enum FindingCause {
     /** The row's leader epochs lie outside its offsets, or are out of order. Some lookups fail. */
     EPOCHS_OUTSIDE_SEGMENT(FindingType.DAMAGED_ROW, Severity.ERROR, Remedy.REWRITE),
     UNREADABLE_TOPIC(FindingType.UNREADABLE_TOPIC, Severity.LOSS, Remedy.BY_HAND),
+    DELETED_LOG_START(FindingType.UNREADABLE_TOPIC, Severity.LOSS, Remedy.BY_HAND),
     EXPIRED_TOO_EARLY(FindingType.EXPIRED_TOO_EARLY, Severity.LOSS, Remedy.BY_HAND),
     READ_TIMEOUT(FindingType.READ_TIMEOUT, Severity.ERROR, Remedy.BY_HAND),
     UPLOADS_NOT_IN_BUCKET(FindingType.UPLOADS_NOT_IN_BUCKET, Severity.ERROR, Remedy.BY_HAND),

@@ -8,8 +8,10 @@ import org.jspecify.annotations.Nullable;
  * How a tiered partition's uploads and retention were doing when a check looked.
  *
  * @param isCurrent false if the check could not look, in which case the backlogs are those of an earlier check
+ * @param deletedStart the log start offset if its segment seemed to be deleted already, and otherwise -1
  */
-public record PartitionOutcome(String topic, boolean isCurrent, Uploads uploads, Retention retention) {
+public record PartitionOutcome(
+        String topic, boolean isCurrent, Uploads uploads, Retention retention, long deletedStart) {
 
     /**
      * What waits for its upload.
@@ -37,11 +39,12 @@ public record PartitionOutcome(String topic, boolean isCurrent, Uploads uploads,
                 topic,
                 false,
                 new Uploads(Backlog.NONE, null, null, new TimestampLookups()),
-                new Retention(Backlog.NONE, Duration.ZERO, -1, -1));
+                new Retention(Backlog.NONE, Duration.ZERO, -1, -1),
+                -1);
     }
 
     /** Keeps the backlogs for a later check, because they do not end when we cannot see them. */
     public PartitionOutcome outdated() {
-        return new PartitionOutcome(topic, false, uploads, retention);
+        return new PartitionOutcome(topic, false, uploads, retention, deletedStart);
     }
 }

@@ -140,7 +140,7 @@ public final class GapRules {
      * Whether both the leader and the bucket are known to lack the missing records. Only then do we advise moving
      * consumers past the gap.
      */
-    private static boolean isProvedLost(PartitionSnapshot snapshot, SegmentCoverage coverage, Finding gap) {
+    public static boolean isProvedLost(PartitionSnapshot snapshot, SegmentCoverage coverage, Finding gap) {
         boolean leaderLacksRecords = snapshot.hasLeaderOffsets() && gap.cause() != FindingCause.ONLY_LOCAL;
         if (!leaderLacksRecords || !snapshot.areObjectsDecidable()) {
             return false;

@@ -4,6 +4,7 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.outcome.KnownCauses;
+import dev.shelfmark.tool.check.outcome.LogStartCheck;
 import dev.shelfmark.tool.check.outcome.Observations;
 import dev.shelfmark.tool.check.outcome.PartitionOutcome;
 import dev.shelfmark.tool.check.outcome.ReadCheck;
@@ -41,6 +42,7 @@ final class OutcomeCheck {
     private final Observations observations;
     private final UploadCheck uploads;
     private final RetentionCheck retention;
+    private final LogStartCheck logStarts;
     private final @Nullable ReadCheck reads;
     private final Topics topics;
     private final CatalogueListing listing;
@@ -61,6 +63,7 @@ final class OutcomeCheck {
         KnownCauses causes = new KnownCauses(topics.status(), brokers);
         this.uploads = new UploadCheck(brokers, causes, options, now);
         this.retention = new RetentionCheck(sources, causes, options, now);
+        this.logStarts = new LogStartCheck(brokers, observations.isSingleRun());
         this.reads = brokers != null && probes(brokers, options.probe)
                 ? new ReadCheck(brokers, checker::requireRunning)
                 : null;
@@ -144,7 +147,8 @@ final class OutcomeCheck {
                                 log,
                                 new RetentionCheck.Sizes(remoteBytes, progress.waitingBytes()),
                                 earlier.retention().backlog(),
-                                deletionIsStalled)));
+                                deletionIsStalled),
+                        logStarts.observe(snapshot, log, earlier)));
         if (reads != null) {
             reads.add(snapshot.place(), log);
         }
@@ -170,6 +174,7 @@ final class OutcomeCheck {
     List<Finding> finish() {
         List<Finding> findings = new ArrayList<>(uploads.finish());
         findings.addAll(retention.finish());
+        findings.addAll(logStarts.finish());
         if (observations.isSingleRun()) {
             noteUnknownWait("closed segments are waiting for their upload", uploads.waitingForUnknownTime());
             noteUnknownWait("segments are due for deletion", retention.dueForUnknownTime());

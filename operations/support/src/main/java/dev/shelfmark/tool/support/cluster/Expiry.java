@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * deleted, until the leader has consulted the catalogue.
  *
  * <p>Offsets before the first readable segment count as expired if a broker has deleted them because of retention, or
- * if the topic's retention would delete them now. This conclusion is only used to suppress findings. We do not delete
+ * if the topic's retention would delete them now. This conclusion only decides what is reported. We do not delete
  * objects until the log start offset has passed them too.
  *
  * @param log the log's offsets, as the leader reports them
@@ -104,6 +104,11 @@ public record Expiry(
         return topic.retentionMs() >= 0 && segment.maxTimestampMs() < now.toEpochMilli() - topic.retentionMs();
     }
 
+    /** Whether a broker has at least begun to delete a segment whose upload had finished. */
+    public static boolean isDeletedByBroker(SegmentRecord row) {
+        return row.finishedVersion() != 0 && row.state().inDeletion() && row.brokerId() != Actor.REPAIR;
+    }
+
     /** Whether these segments and the local log reach {@code retention.bytes}. Kafka then deletes all before them. */
     private boolean isFullWith(List<SegmentRecord> readable) {
         if (topic.retentionBytes() < 0 || onDisk == null || onDisk.bytes() < 0) {
@@ -135,8 +140,7 @@ public record Expiry(
                 .orElse(Long.MAX_VALUE);
         long next = log.start();
         for (SegmentRecord row : uploaded) {
-            boolean isDeleted = row.state().inDeletion() && row.brokerId() != Actor.REPAIR;
-            if (isDeleted && row.version() > oldestVersion) {
+            if (isDeletedByBroker(row) && row.version() > oldestVersion) {
                 next = Math.max(next, row.endOffset() + 1);
             }
         }

@@ -1,0 +1,156 @@
+package dev.shelfmark.tool.monitor;
+
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.tool.Shell;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Another broker has deleted the first segments, and the leader's log still starts at 0. */
+final class DeletedStartTest extends WatchedTopic {
+
+    private static final String FINDING = "UNREADABLE_TOPIC orders";
+    private static final String JSON = " --output json";
+
+    DeletedStartTest(@TempDir Path directory) throws IOException {
+        super(directory);
+    }
+
+    private void deleteTwoOfTenSegments() {
+        partition.tier(10);
+        partition.delete(0);
+        partition.delete(1);
+    }
+
+    /** Returns the offsets in the delete-records commands that a check has printed. */
+    private static List<Long> advisedOffsets(Shell.Result check) {
+        return Pattern.compile("kafka-delete-records.sh .*\"partition\":7,\"offset\":(\\d+)")
+                .matcher(check.err())
+                .results()
+                .map(match -> Long.valueOf(match.group(1)))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void twoRoundsMakeTheTopicUnreadableUntilTheLogStartMoves(Manager manager) {
+        deleteTwoOfTenSegments();
+        watch(manager, "");
+        assertThat(findings()).isEmpty();
+
+        rounds(1);
+        assertThat(findings()).containsExactly(FINDING);
+        assertThat(gauge("topic_readable", TOPIC)).contains(0.0);
+        assertThat(log()).contains("offsets 0 to 199", "kafka-delete-records.sh");
+
+        partition.startAt(200);
+        rounds(1);
+        assertThat(findings()).isEmpty();
+        assertThat(gauge("topic_readable", TOPIC)).contains(1.0);
+    }
+
+    @Test
+    void aCheckAdvisesTheFirstOffsetThatCanBeRead() {
+        deleteTwoOfTenSegments();
+        partition.report(partition.segments.get(2), DELETE_SEGMENT_STARTED);
+
+        Shell.Result check = once(Manager.KAFKA, "check --no-probe" + JSON).exits(1);
+
+        assertThat(check.values("kind")).containsExactly("UNREADABLE_TOPIC");
+        assertThat(advisedOffsets(check)).containsExactly(300L);
+    }
+
+    @Test
+    void recordsOnTheLeadersDiskAreKept() {
+        deleteTwoOfTenSegments();
+        localStart(150);
+        watch(Manager.SHELFMARK, "");
+        rounds(1);
+        assertThat(log()).contains("offsets 0 to 149");
+
+        localStart(0);
+        rounds(2);
+        assertThat(findings()).containsExactly("ONLY_LOCAL orders");
+    }
+
+    @Test
+    void aSecondCopyOfADeletedSegmentIsKept() {
+        partition.report(segment(150, 249), SegmentState.COPY_SEGMENT_STARTED, SegmentState.COPY_SEGMENT_FINISHED);
+        deleteTwoOfTenSegments();
+        watch(Manager.SHELFMARK, "");
+        rounds(1);
+
+        assertThat(log()).contains("offsets 0 to 149");
+    }
+
+    @Test
+    void aGapAtTheStartIsReportedOnceAndIsUnreadableToo() {
+        partition.tier(1);
+        partition.delete(0);
+        partition.tier(1);
+        watch(Manager.SHELFMARK, "");
+        rounds(1);
+
+        assertThat(findings()).containsExactly("GAP orders");
+        assertThat(gauge("topic_readable", TOPIC)).contains(0.0);
+    }
+
+    @Test
+    void offsetsWithoutRowsAreGivenUpOnlyIfTheBucketLacksThem() {
+        partition.configure("retention.bytes=" + 2 * SEGMENT);
+        partition.tierWithoutRow();
+        partition.tier(2);
+        partition.segments.forEach(this::upload);
+        String withBucket = "check --bucket " + bucket + " --prefix prod";
+
+        Shell.Result unproven = once(Manager.KAFKA, "check" + JSON);
+        assertThat(unproven.values("kind")).containsExactly("UNREADABLE_TOPIC");
+        assertThat(unproven.values("command")).containsExactly("");
+        assertThat(unproven.err()).containsIgnoringWhitespaces("'shelfmark check' with --bucket");
+
+        assertThat(advisedOffsets(once(Manager.KAFKA, withBucket))).containsExactly(100L);
+
+        upload(segment(0, 99));
+        assertThat(kindsOf(Manager.KAFKA, withBucket)).containsExactly("OUTDATED_ROWS");
+    }
+
+    @Test
+    void aLeaderThatHasJustStartedCorrectsItselfUnlessCopyingIsDisabled() {
+        deleteTwoOfTenSegments();
+        latestTiered(-1);
+        watch(Manager.SHELFMARK, "");
+        rounds(2);
+        assertThat(findings()).isEmpty();
+
+        partition.configure("remote.log.copy.disable=true");
+        latestTiered(-1);
+        rounds(2);
+        assertThat(findings()).containsExactly(FINDING);
+    }
+
+    /** The second request follows the rows at once, as retention may, and the third follows a pause. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void aLogStartThatMovesDuringACheckIsNoFinding(int movesAtRequest) {
+        deleteTwoOfTenSegments();
+        AtomicInteger requests = new AtomicInteger();
+        shell.brokers.onLogs = () -> {
+            if (requests.incrementAndGet() == movesAtRequest) {
+                partition.startAt(200);
+            }
+        };
+
+        assertThat(kindsOf(Manager.SHELFMARK, "check")).isEmpty();
+        assertThat(requests).hasValue(movesAtRequest);
+    }
+}
