@@ -160,8 +160,8 @@ final class StaleLeaderBrokerTest {
         void changeUnderTheNewLeader() {
             all.forEach(written -> written.topic.awaitLeader(0, leader -> leader.id() == 2));
             List.of(extended, moved, offAndOn).forEach(written -> written.topic.configure("retention.ms", "-1"));
-            // The harm is done only if the old leader deletes first.
-            expiring.topic.configure("retention.ms", Long.toString(retentionMs + 3_000));
+            // The harm is done only if the segments have left the new leader's cache before they expire there.
+            expiring.topic.configure("retention.ms", Long.toString(retentionMs + 8_000));
             moved.topic.moveTo(0, List.of(2));
             storageOfBacklog.release(StoragePoint.BEFORE_COPY);
             full.ledger.write(20);
@@ -170,7 +170,7 @@ final class StaleLeaderBrokerTest {
             backlog.topic.awaitTiered(0);
 
             Awaitility.await("the first records to expire, and several more cycles to run")
-                    .during(Duration.ofSeconds(5))
+                    .during(Duration.ofSeconds(10))
                     .atMost(UNTIL_EXPIRY.multipliedBy(2))
                     .until(() -> !hasFirstSegment(expiring.topic));
         }
