@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.Shell;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -106,7 +108,7 @@ final class DeletedStartTest extends WatchedTopic {
     }
 
     @Test
-    void offsetsWithoutRowsAreGivenUpOnlyIfTheBucketLacksThem() {
+    void offsetsWithoutRowsAreGivenUpOnlyIfTheBucketLacksThem(@TempDir Path elsewhere) throws IOException {
         partition.configure("retention.bytes=" + 2 * SEGMENT);
         partition.tierWithoutRow();
         partition.tier(2);
@@ -120,21 +122,44 @@ final class DeletedStartTest extends WatchedTopic {
 
         assertThat(advisedOffsets(once(Manager.KAFKA, withBucket))).containsExactly(100L);
 
+        Path inventory = elsewhere.resolve("inventory");
+        try (Stream<Path> files = Files.walk(bucket)) {
+            Files.write(
+                    inventory,
+                    files.filter(Files::isRegularFile)
+                            .map(file -> "\"tiered\",\"%s\",\"%s\",\"2025-01-01T00:00:00Z\""
+                                    .formatted(
+                                            bucket.relativize(file),
+                                            file.toFile().length()))
+                            .toList());
+        }
         upload(segment(0, 99));
+        Shell.Result outdated = once(Manager.KAFKA, withBucket + " --inventory " + inventory + JSON);
+        assertThat(outdated.values("kind")).contains("UNREADABLE_TOPIC");
+        assertThat(advisedOffsets(outdated)).isEmpty();
+
         assertThat(kindsOf(Manager.KAFKA, withBucket)).containsExactly("OUTDATED_ROWS");
     }
 
     @Test
-    void aLeaderThatHasJustStartedCorrectsItselfUnlessCopyingIsDisabled() {
+    void aLeaderThatHasJustStartedGetsOnlyANoteUnlessCopyingIsDisabled() {
         deleteTwoOfTenSegments();
         latestTiered(-1);
-        watch(Manager.SHELFMARK, "");
-        rounds(2);
-        assertThat(findings()).isEmpty();
+        assertThat(once(Manager.KAFKA, "check").exits(0).err())
+                .containsIgnoringWhitespaces("a new leader's log starts with expired offsets in orders-7");
 
         partition.configure("remote.log.copy.disable=true");
         latestTiered(-1);
-        rounds(2);
+        assertThat(kindsOf(Manager.KAFKA, "check")).containsExactly("UNREADABLE_TOPIC");
+    }
+
+    @Test
+    void theMonitorReportsALeaderWhoseCopyTaskNeverRuns() {
+        deleteTwoOfTenSegments();
+        latestTiered(-1);
+        watch(Manager.SHELFMARK, "");
+        rounds(1);
+
         assertThat(findings()).containsExactly(FINDING);
     }
 

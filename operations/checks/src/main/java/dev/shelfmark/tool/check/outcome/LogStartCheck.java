@@ -16,6 +16,7 @@ import dev.shelfmark.tool.support.cluster.Expiry;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,14 +36,15 @@ public final class LogStartCheck {
 
     private static final Duration PAUSE = Duration.ofSeconds(5);
 
-    private static final String IF_GONE = "To free the consumers, run kafka-delete-records.sh with the offset after the"
-            + " last one in the finding, which costs no records. 'shelfmark check' prints the command.";
-    private static final String IF_UNPROVEN = "Do not delete records yet, because the bucket may still have them. Run"
-            + " 'shelfmark check' with --bucket, and resolve the partition's other findings first.";
+    private static final String ADVICE = "If 'shelfmark check' prints a kafka-delete-records.sh command for the"
+            + " partition, run it, because it frees the consumers and costs no records. Otherwise, the bucket may still"
+            + " have the records, so run 'shelfmark check' with --bucket and without --inventory, and resolve the"
+            + " partition's other findings first.";
 
     private final @Nullable Brokers brokers;
     private final boolean isSingleRun;
     private final Map<TopicIdPartition, Finding> suspects = new LinkedHashMap<>();
+    private final List<String> justStarted = new ArrayList<>();
 
     public LogStartCheck(@Nullable Brokers brokers, boolean isSingleRun) {
         this.brokers = brokers;
@@ -50,8 +52,9 @@ public final class LogStartCheck {
     }
 
     /** Returns the partition's {@link PartitionOutcome#deletedStart}, and notes a finding for {@link #finish}. */
-    public long observe(PartitionSnapshot snapshot, PartitionLog log, PartitionOutcome earlier) {
-        if (!snapshot.hasLeaderOffsets() || willCorrectItself(snapshot, log)) {
+    public long observe(
+            PartitionSnapshot snapshot, PartitionLog log, PartitionOutcome earlier, boolean mayMissObjects) {
+        if (!snapshot.hasLeaderOffsets()) {
             return -1;
         }
         long start = snapshot.log().start();
@@ -62,8 +65,11 @@ public final class LogStartCheck {
         if (firstRetained == start) {
             return -1;
         }
-        if (isSingleRun || earlier.deletedStart() == start) {
-            suspects.put(snapshot.partition(), finding(snapshot, log.leader(), start, firstRetained - 1));
+        if (isSingleRun && willCorrectItself(snapshot, log)) {
+            justStarted.add(snapshot.partition().topicPartition().toString());
+        } else if (isSingleRun || earlier.deletedStart() == start) {
+            suspects.put(
+                    snapshot.partition(), finding(snapshot, log.leader(), start, firstRetained - 1, mayMissObjects));
         }
         return start;
     }
@@ -74,17 +80,18 @@ public final class LogStartCheck {
                 && Objects.requireNonNull(snapshot.tiered()).latestTiered() < 0;
     }
 
-    private static Finding finding(PartitionSnapshot snapshot, int leader, long first, long last) {
+    private static Finding finding(
+            PartitionSnapshot snapshot, int leader, long first, long last, boolean mayMissObjects) {
         String detail = "broker " + leader + " still starts the log with the expired offsets " + first + " to " + last
                 + ", which are in no segment, so consumers from the beginning get no records";
         Finding finding = Finding.of(FindingCause.DELETED_LOG_START, snapshot.place(), detail)
-                .withOffsets(first, last, null);
-        // Rows may merely be lost, so either the brokers' own reports or the bucket must show that the records are
-        // gone.
+                .withOffsets(first, last, null)
+                .withAdvice(ADVICE);
+        // Rows may merely be lost, so the brokers' own reports or the bucket must show that the records are gone.
         SegmentCoverage readable = new SegmentCoverage(snapshot.rows().in(COPY_SEGMENT_FINISHED), List.of());
-        return haveBrokersDeleted(snapshot, first, last) || GapRules.isProvedLost(snapshot, readable, finding)
-                ? finding.withAction(new Finding.MoveLogStart()).withAdvice(IF_GONE)
-                : finding.withAdvice(IF_UNPROVEN);
+        boolean areGone = haveBrokersDeleted(snapshot, first, last)
+                || (!mayMissObjects && GapRules.isProvedLost(snapshot, readable, finding));
+        return areGone ? finding.withAction(new Finding.MoveLogStart()) : finding;
     }
 
     private static boolean haveBrokersDeleted(PartitionSnapshot snapshot, long first, long last) {
@@ -103,6 +110,11 @@ public final class LogStartCheck {
             dropMovedStarts();
         }
         return List.copyOf(suspects.values());
+    }
+
+    /** Returns the partitions that a single run has not reported, because their leaders may yet correct themselves. */
+    public List<String> justStarted() {
+        return justStarted;
     }
 
     private void dropMovedStarts() {

@@ -26,7 +26,7 @@ public final class ExpiredRows {
 
     private static final String HOW_TO_SEE = "The rows are gone when 'shelfmark check --topic TOPIC', with the brokers,"
             + " no longer notes that segments are due for deletion, and has no findings other than SAFEGUARD_OFF"
-            + " or UNREADABLE_TOPIC";
+            + " or UNREADABLE_TOPIC at the start of the log";
 
     private static final String AFTER_A_CRASH = "If a broker had crashed, move or restart the leaders once that note is"
             + " gone, because a GAP or UNREADABLE_TOPIC at the start of the log can remain until you do"

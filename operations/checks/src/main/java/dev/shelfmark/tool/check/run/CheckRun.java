@@ -211,7 +211,8 @@ public final class CheckRun {
             reportedAsDamaged.add(snapshot.key());
         }
         if (outcomes != null) {
-            findings = EndedTopics.confirm(snapshot, outcomes.add(snapshot, findings), sources.brokers());
+            findings = outcomes.add(snapshot, findings, reader.mayMissObjects());
+            findings = EndedTopics.confirm(snapshot, findings, sources.brokers());
         }
         if (epochs != null) {
             epochs.add(snapshot);

@@ -114,7 +114,7 @@ final class OutcomeCheck {
      * Returns a partition's findings with those about its outcomes added. A stall replaces the findings about the
      * unfinished uploads or deletions that are part of it.
      */
-    List<Finding> add(PartitionSnapshot snapshot, List<Finding> findings) {
+    List<Finding> add(PartitionSnapshot snapshot, List<Finding> findings, boolean mayMissObjects) {
         if (skipped.contains(snapshot.key()) || !snapshot.topic().existence().exists() || snapshot.isTieringOff()) {
             return findings;
         }
@@ -148,7 +148,7 @@ final class OutcomeCheck {
                                 new RetentionCheck.Sizes(remoteBytes, progress.waitingBytes()),
                                 earlier.retention().backlog(),
                                 deletionIsStalled),
-                        logStarts.observe(snapshot, log, earlier)));
+                        logStarts.observe(snapshot, log, earlier, mayMissObjects)));
         if (reads != null) {
             reads.add(snapshot.place(), log);
         }
@@ -178,6 +178,7 @@ final class OutcomeCheck {
         if (observations.isSingleRun()) {
             noteUnknownWait("closed segments are waiting for their upload", uploads.waitingForUnknownTime());
             noteUnknownWait("segments are due for deletion", retention.dueForUnknownTime());
+            noteUnknownWait("a new leader's log starts with expired offsets", logStarts.justStarted());
         }
         if (reads != null) {
             findings.addAll(reads.finish(notes));
