@@ -142,7 +142,8 @@ public final class ControllerContact {
             state = State.RETENTION_WAITS;
             LOG.warn(
                     "Cluster {}: uploads resume after {} minutes without the controller, so that the disks do not"
-                            + " fill. Retention still waits",
+                            + " fill. Retention still waits. If other brokers have taken over, stop this one, because"
+                            + " its uploads would count twice towards retention.bytes",
                     clusterId,
                     LONGEST_UPLOAD_WAIT.toMinutes());
         }
