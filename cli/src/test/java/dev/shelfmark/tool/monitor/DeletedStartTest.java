@@ -154,6 +154,21 @@ final class DeletedStartTest extends WatchedTopic {
     }
 
     @Test
+    void shortRoundsGiveTheLeaderAMinuteForEachLogStart() {
+        deleteTwoOfTenSegments();
+        watch(Manager.SHELFMARK, " --interval 5s");
+        seconds(50);
+        assertThat(findings()).isEmpty();
+
+        partition.startAt(100);
+        seconds(50);
+        assertThat(findings()).isEmpty();
+
+        seconds(20);
+        assertThat(findings()).containsExactly(FINDING);
+    }
+
+    @Test
     void theMonitorReportsALeaderWhoseCopyTaskNeverRuns() {
         deleteTwoOfTenSegments();
         latestTiered(-1);

@@ -53,7 +53,9 @@ final class WrongLogStartBrokerTest {
                 assertThat(owner.apply("migrate --import-only").exits(1).output())
                         .contains("--accept-missing-offsets");
                 try (RunningMonitor monitor = monitor(cluster)) {
-                    eventually("the finding", () -> assertThat(monitor.log()).contains("UNREADABLE_TOPIC"));
+                    Awaitility.await("the finding")
+                            .atMost(Duration.ofMinutes(3))
+                            .untilAsserted(() -> assertThat(monitor.log()).contains("UNREADABLE_TOPIC"));
                     followAdvice(withoutDatabase, topic, ledger);
                     eventually("its end", () -> assertThat(monitor.log()).contains("ended: UNREADABLE_TOPIC"));
                 }

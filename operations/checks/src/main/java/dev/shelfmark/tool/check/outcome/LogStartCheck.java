@@ -30,11 +30,14 @@ import org.jspecify.annotations.Nullable;
  * sending consumers there, so a consumer from the beginning gets no records at all.
  *
  * <p>A healthy partition looks the same for a moment after a crash, and if retention runs while we read. The monitor
- * therefore waits for its next round, and a single run asks the leader again after a pause.
+ * therefore waits until the state has lasted, and a single run asks the leader again after a pause.
  */
 public final class LogStartCheck {
 
     private static final Duration PAUSE = Duration.ofSeconds(5);
+
+    /** By default, Kafka's tasks run twice in this time, and either may correct the log start offset. */
+    private static final Duration GRACE = Duration.ofMinutes(1);
 
     private static final String ADVICE = "If 'shelfmark check' prints a kafka-delete-records.sh command for the"
             + " partition, run it, because it frees the consumers and costs no records. Otherwise, the bucket may still"
@@ -52,10 +55,10 @@ public final class LogStartCheck {
     }
 
     /** Returns the partition's {@link PartitionOutcome#deletedStart}, and notes a finding for {@link #finish}. */
-    public long observe(
+    public Backlog observe(
             PartitionSnapshot snapshot, PartitionLog log, PartitionOutcome earlier, boolean mayMissObjects) {
         if (!snapshot.hasLeaderOffsets()) {
-            return -1;
+            return Backlog.NONE;
         }
         long start = snapshot.log().start();
         List<SegmentRecord> finished = snapshot.rows().in(COPY_SEGMENT_FINISHED);
@@ -63,15 +66,16 @@ public final class LogStartCheck {
         long firstRetained = new Expiry(log.topic(), snapshot.log(), log, snapshot.now())
                 .firstRetained(snapshot.rows().all(), finished, localStart);
         if (firstRetained == start) {
-            return -1;
+            return Backlog.NONE;
         }
+        Backlog deletedStart = earlier.deletedStart().seen(start, start, snapshot.now());
         if (isSingleRun && willCorrectItself(snapshot, log)) {
             justStarted.add(snapshot.partition().topicPartition().toString());
-        } else if (isSingleRun || earlier.deletedStart() == start) {
+        } else if (isSingleRun || deletedStart.hasWaited(GRACE, snapshot.now())) {
             suspects.put(
                     snapshot.partition(), finding(snapshot, log.leader(), start, firstRetained - 1, mayMissObjects));
         }
-        return start;
+        return deletedStart;
     }
 
     /** After a start, the copy task corrects the log start offset just before it looks up the highest tiered offset. */

@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
  * How a tiered partition's uploads and retention were doing when a check looked.
  *
  * @param isCurrent false if the check could not look, in which case the backlogs are those of an earlier check
- * @param deletedStart the log start offset if its segment seemed to be deleted already, and otherwise -1
+ * @param deletedStart the log start offset, for as long as its segment has seemed to be deleted already
  */
 public record PartitionOutcome(
-        String topic, boolean isCurrent, Uploads uploads, Retention retention, long deletedStart) {
+        String topic, boolean isCurrent, Uploads uploads, Retention retention, Backlog deletedStart) {
 
     /**
      * What waits for its upload.
@@ -40,7 +40,7 @@ public record PartitionOutcome(
                 false,
                 new Uploads(Backlog.NONE, null, null, new TimestampLookups()),
                 new Retention(Backlog.NONE, Duration.ZERO, -1, -1),
-                -1);
+                Backlog.NONE);
     }
 
     /** Keeps the backlogs for a later check, because they do not end when we cannot see them. */
