@@ -1,5 +1,7 @@
 package dev.shelfmark.soak.differential;
 
+import static dev.shelfmark.compat.broker.Kafka.unlessRepeated;
+
 import dev.shelfmark.compat.broker.Kafka;
 import dev.shelfmark.compat.broker.KafkaDistribution;
 import dev.shelfmark.compat.broker.TopicSpec;
@@ -12,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
@@ -27,7 +28,6 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.ElectionType;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionReplica;
@@ -149,19 +149,6 @@ final class LiveTopic implements TopicOperations {
             return unlessRepeated(admin.createPartitions(increase).all(), InvalidPartitionsException.class);
         });
         partitions.add(new LivePartition(side.cluster(), new TopicPartition(name, partitions.size())));
-    }
-
-    /** Takes an error for a success if it means that an earlier attempt, whose answer was lost, has succeeded. */
-    private static Future<Boolean> unlessRepeated(KafkaFuture<Void> request, Class<? extends Exception> repeated) {
-        CompletableFuture<Boolean> outcome = new CompletableFuture<>();
-        KafkaFuture<Void> unused = request.whenComplete((done, failure) -> {
-            if (failure == null || repeated.isInstance(failure) || repeated.isInstance(failure.getCause())) {
-                outcome.complete(true);
-            } else {
-                outcome.completeExceptionally(failure);
-            }
-        });
-        return outcome;
     }
 
     @Override

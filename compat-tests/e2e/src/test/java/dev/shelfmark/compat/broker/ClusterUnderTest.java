@@ -21,6 +21,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.awaitility.core.ThrowingRunnable;
 import org.jspecify.annotations.Nullable;
 
@@ -183,16 +186,20 @@ final class ClusterUnderTest implements AutoCloseable {
         List<Broker> running = started.brokers().stream().filter(Broker::alive).toList();
         try {
             if (!running.isEmpty()) {
-                prepare("delete its topics", () -> {
-                    Set<String> topics =
-                            Kafka.answer(started.admin().listTopics().names(), "listing the topics");
-                    Kafka.answer(started.admin().deleteTopics(topics).all(), "deleting " + topics);
-                });
+                prepare("delete its topics", () -> deleteTopics(started.admin()));
             }
         } finally {
             if (hasFailed && obstacle == null) {
                 running.forEach(Broker::kill);
             }
+        }
+    }
+
+    /** A broker that lags behind may still list a topic that the previous test has deleted. */
+    private static void deleteTopics(Admin admin) {
+        for (String topic : Kafka.answer(admin.listTopics().names(), "listing the topics")) {
+            KafkaFuture<Void> deletion = admin.deleteTopics(Set.of(topic)).all();
+            Kafka.answer(Kafka.unlessRepeated(deletion, UnknownTopicOrPartitionException.class), "deleting " + topic);
         }
     }
 
