@@ -1,7 +1,9 @@
 package dev.shelfmark.simulation;
 
 import dev.shelfmark.plugin.broker.EpochOffset;
+import dev.shelfmark.plugin.broker.Lineage;
 import dev.shelfmark.plugin.broker.LocalLogs.LogStart;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -65,7 +67,10 @@ final class Replica {
 
     /** Returns the log start as the plugin reads it. */
     LogStart logStartOnDisk() {
-        return new LogStart(logStart, epochAt(logStart), localStart(), false);
+        List<EpochOffset> starts = epochs.entrySet().stream()
+                .map(epoch -> new EpochOffset(epoch.getKey(), Math.max(epoch.getValue(), epochFileStart)))
+                .toList();
+        return new LogStart(logStart, epochAt(logStart), localStart(), false, new Lineage(starts));
     }
 
     int epochAt(long offset) {

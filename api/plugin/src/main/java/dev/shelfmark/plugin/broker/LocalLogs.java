@@ -43,10 +43,11 @@ public interface LocalLogs {
      * @param epoch the log's first leader epoch
      * @param localOffset the base offset of the first segment on the broker's disk
      * @param isMetricHidden whether a JMX filter hides a metric that we need to learn the log start offset
+     * @param lineage all of the log's leader epochs
      */
-    record LogStart(long offset, int epoch, long localOffset, boolean isMetricHidden) {
+    record LogStart(long offset, int epoch, long localOffset, boolean isMetricHidden, Lineage lineage) {
 
-        static final LogStart OF_NEW_LOG = new LogStart(0, 0, 0, false);
+        static final LogStart OF_NEW_LOG = new LogStart(0, 0, 0, false, Lineage.UNKNOWN);
 
         /** Whether a segment lies before the log. After an unclean election, only its epochs may show that. */
         boolean isAfter(RemoteLogSegmentMetadata segment) {
@@ -54,11 +55,11 @@ public interface LocalLogs {
         }
 
         LogStart atLeast(long earlierOffset) {
-            return new LogStart(Math.max(offset, earlierOffset), epoch, localOffset, isMetricHidden);
+            return new LogStart(Math.max(offset, earlierOffset), epoch, localOffset, isMetricHidden, lineage);
         }
 
         LogStart withoutLocalSegments() {
-            return new LogStart(offset, epoch, Long.MAX_VALUE, isMetricHidden);
+            return new LogStart(offset, epoch, Long.MAX_VALUE, isMetricHidden, lineage);
         }
     }
 }

@@ -133,7 +133,8 @@ public final class LogDirectories implements LocalLogs {
             if (measured != offset && !hasNamesake(log) && describes(metrics, log)) {
                 offset = measured;
             }
-            return new LogStart(offset, firstEpoch.epoch(), firstLocalOffset(log), metrics.isAnyHidden());
+            return new LogStart(
+                    offset, firstEpoch.epoch(), firstLocalOffset(log), metrics.isAnyHidden(), new Lineage(epochs));
         } catch (IllegalArgumentException e) {
             throw unknownFormat(e);
         }

@@ -4,12 +4,18 @@ import static org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState.C
 import static org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState.COPY_SEGMENT_STARTED;
 
 import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.plugin.broker.LocalLogs.LogStart;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
@@ -33,6 +39,10 @@ public final class LogStartProtection {
 
     private static final String WHY =
             "no segment is finished, and Kafka would take the first of them for the start of the log";
+    private static final String WHY_STRANDED =
+            "they have expired, and Kafka would start the log with them although the next records are gone";
+    private static final Comparator<RemoteLogSegmentMetadata> BY_START =
+            Comparator.comparingLong(RemoteLogSegmentMetadata::startOffset);
 
     private final String clusterId;
     private final LocalLogs logs;
@@ -49,12 +59,19 @@ public final class LogStartProtection {
      * segment is deleted last. Other callers get the original order.
      */
     public static Iterator<RemoteLogSegmentMetadata> highestFirst(Iterator<RemoteLogSegmentMetadata> segments) {
-        if (!BrokerThread.METADATA.mayBeCalling()) {
-            return segments;
-        }
+        return BrokerThread.METADATA.mayBeCalling() ? sorted(segments, BY_START.reversed()) : segments;
+    }
+
+    /** Sorts a partition's list from Kafka's own manager, which comes in the order of a hash table. */
+    public static Iterator<RemoteLogSegmentMetadata> lowestFirst(Iterator<RemoteLogSegmentMetadata> segments) {
+        return sorted(segments, BY_START);
+    }
+
+    private static Iterator<RemoteLogSegmentMetadata> sorted(
+            Iterator<RemoteLogSegmentMetadata> segments, Comparator<RemoteLogSegmentMetadata> order) {
         List<RemoteLogSegmentMetadata> all = new ArrayList<>();
         segments.forEachRemaining(all::add);
-        all.sort(Comparator.comparingLong(RemoteLogSegmentMetadata::startOffset).reversed());
+        all.sort(order);
         return Collections.unmodifiableList(all).iterator();
     }
 
@@ -85,7 +102,7 @@ public final class LogStartProtection {
                 ofEpoch.add(segment);
             }
         }
-        if (hasUpload && !hasLocalRecordsBefore(partition, first)) {
+        if (hasUpload && logStart(partition).localOffset() >= first) {
             return false;
         }
         ShortenedList list = new ShortenedList(partition, "the copy task's list", segment -> WHY, onShortened);
@@ -94,13 +111,49 @@ public final class LogStartProtection {
         return true;
     }
 
-    private boolean hasLocalRecordsBefore(TopicIdPartition partition, long offset) {
+    /**
+     * Returns the copy task's list of an epoch without the expired segments that have a hole behind them. Other callers
+     * get the whole list.
+     *
+     * <p>Second copies are deleted a cycle after their originals. Suppose that offsets 0 to 39 have expired, that only a
+     * copy of 10 to 19 is left, and that a kill sets the log start offset back. Kafka would start the log at 10, where
+     * consumers get stuck. The leader epochs still start at 40, so we let Kafka go that far, but never further.
+     */
+    public Iterator<RemoteLogSegmentMetadata> withoutStranded(
+            TopicIdPartition partition, Iterator<RemoteLogSegmentMetadata> segments) {
+        if (BrokerThread.current() != BrokerThread.COPY || !segments.hasNext()) {
+            return segments;
+        }
+        LogStart log = logStart(partition);
+        long firstRetained = log.lineage().firstOffset();
+        Deque<RemoteLogSegmentMetadata> oldest = new ArrayDeque<>();
+        OffsetRanges finished = new OffsetRanges();
+        do {
+            RemoteLogSegmentMetadata segment = segments.next();
+            oldest.add(segment);
+            if (segment.state() == COPY_SEGMENT_FINISHED) {
+                finished.add(segment.startOffset(), segment.endOffset());
+            }
+        } while (segments.hasNext() && oldest.getLast().endOffset() < firstRetained);
+
+        RemoteLogSegmentMetadata last = oldest.getLast();
+        long resumesAt = last.endOffset() < firstRetained ? log.localOffset() : last.startOffset();
+        Predicate<RemoteLogSegmentMetadata> isStranded = segment -> resumesAt <= firstRetained
+                && segment.endOffset() < firstRetained
+                && finished.firstMissingFrom(segment.startOffset()) < firstRetained;
+        Iterator<RemoteLogSegmentMetadata> all = Stream.generate(
+                        () -> oldest.isEmpty() && segments.hasNext() ? segments.next() : oldest.poll())
+                .takeWhile(Objects::nonNull)
+                .iterator();
+        return new ShortenedList(partition, "the copy task's list", segment -> WHY_STRANDED, onShortened)
+                .filter(all, isStranded.negate());
+    }
+
+    private LogStart logStart(TopicIdPartition partition) {
         try {
-            return logs.logStart(partition.topic(), KafkaMapping.key(clusterId, partition))
-                            .localOffset()
-                    < offset;
+            return logs.logStart(partition.topic(), KafkaMapping.key(clusterId, partition));
         } catch (IOException reportedByRetention) {
-            return false;
+            return LogStart.OF_NEW_LOG.withoutLocalSegments();
         }
     }
 }

@@ -4,6 +4,7 @@ import static org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState.C
 import static org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState.DELETE_SEGMENT_STARTED;
 
 import dev.shelfmark.plugin.broker.LocalLogs.LogStart;
+import java.util.Iterator;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
 /**
@@ -11,24 +12,30 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
  * {@code retention.bytes} requires. Segments are only ever left out of a list, and never changed.
  *
  * <p>Kafka lists the partition, adds up the sizes, goes through each epoch's list until it finds a segment to keep,
- * moves the log start offset, and then deletes one segment after the other. Its sum is too high in two situations:
+ * moves the log start offset, and then deletes one segment after the other. Its sum is too high in three situations:
  *
  * <ul>
  *   <li><b>Segments lie below the log start offset</b>, for example because their deletion has failed. With 20 segments
  *       and a limit of 16, a cycle expires 4, and if their deletion fails, the next cycle expires 4 more.
- *   <li><b>The leader does not know the highest tiered offset yet</b>, so it counts a segment twice if it is both local
- *       and tiered (KAFKA-20732).
+ *   <li><b>The leader does not know that a segment is tiered</b>, so it counts the local copy too. A new leader may know of
+ *       no segment (KAFKA-20732), and any leader misses an upload whose answer was lost or that another broker has made.
+ *   <li><b>Records were uploaded twice</b>, so that some segments are {@link SecondCopies}.
  * </ul>
  *
- * <p>An {@link Ordinary} cycle therefore sees neither of these, and is followed by a {@link CleanUp} if there are
+ * <p>An {@link Ordinary} cycle therefore sees none of these, and is followed by a {@link CleanUp} if there are
  * <i>pending deletions</i>: segments that Kafka deletes without moving the log start offset. It is safe to hide the beginning
- * of a list below that offset, and the end of a list. A segment in between must stay, because Kafka would otherwise
- * move the log start offset past it.
+ * of a list below that offset, and the end of a list. A segment in between must stay unless others show all its records,
+ * because Kafka would otherwise move the log start offset past them. A second copy finally goes as a pending deletion.
  *
  * <p>Each segment is judged when it is listed, because a failover or a repair can bring rows back at any moment. Not
  * thread-safe; a cycle belongs to one thread.
  */
 sealed interface RetentionCycle {
+
+    /** Passes a list on unchanged, after looking as far ahead as the cycle needs in order to judge each segment. */
+    default Iterator<RemoteLogSegmentMetadata> preview(Iterator<RemoteLogSegmentMetadata> segments) {
+        return segments;
+    }
 
     /** Whether a segment belongs in the partition's list, which Kafka reads to its end before any other list. */
     boolean showsInPartition(RemoteLogSegmentMetadata segment);
@@ -51,34 +58,58 @@ sealed interface RetentionCycle {
         }
     }
 
+    /**
+     * Up to which offset the leader knows that records are tiered. {@link Long#MAX_VALUE} stands for no restriction.
+     *
+     * @param beforeAsking what a new leader is certain to know until it has asked. This applies to all segments
+     * @param acknowledged what the leader has learned from answers and its own uploads. This applies only to the
+     *     segments of its lineage, because it may never get as far as an abandoned one
+     */
+    record KnownOffsets(long beforeAsking, long acknowledged) {}
+
     /** A cycle that sees what Kafka should count, and so expires segments by the topic's limits. */
     final class Ordinary implements RetentionCycle {
 
         private final LogStart log;
-        private final long knownOffset;
+        private final KnownOffsets known;
         private final UnfinishedDeletions deletions;
         private final Runnable onPendingDeletion;
+        private final Runnable onWait;
+        private final SecondCopies secondCopies;
         private final OffsetRanges finished = new OffsetRanges();
 
         /** The start of the first segment that Kafka may also count as a local one. */
         private long countsTwiceFrom = Long.MAX_VALUE;
 
         /**
-         * @param knownOffset the highest tiered offset that the leader is certain to know
          * @param onPendingDeletion is told whenever a pending deletion is hidden
+         * @param onWait is told whenever a segment is hidden because the leader has yet to ask for the highest offset
          */
-        Ordinary(LogStart log, long knownOffset, UnfinishedDeletions deletions, Runnable onPendingDeletion) {
+        Ordinary(
+                LogStart log,
+                KnownOffsets known,
+                UnfinishedDeletions deletions,
+                Runnable onPendingDeletion,
+                Runnable onWait) {
             this.log = log;
-            this.knownOffset = knownOffset;
+            this.known = known;
             this.deletions = deletions;
             this.onPendingDeletion = onPendingDeletion;
+            this.onWait = onWait;
+            this.secondCopies = new SecondCopies(log.offset(), this::wouldCount);
+        }
+
+        @Override
+        public Iterator<RemoteLogSegmentMetadata> preview(Iterator<RemoteLogSegmentMetadata> segments) {
+            return secondCopies.search(segments);
         }
 
         /**
          * {@inheritDoc}
          *
-         * <p>Once this list has had the same sum as the epochs' lists, Kafka 4.3 takes its sum from here alone. The
-         * pending deletions must therefore be missing here too. Segments that count twice must stay, so that the sums differ.
+         * <p>Once this list has had the same sum as the epochs' lists, Kafka 4.3 takes its sum from here alone, so
+         * whatever must not count is missing here too. However, a segment that may be of another lineage must stay, so
+         * that the sums differ and Kafka goes on checking each segment's epochs.
          */
         @Override
         public boolean showsInPartition(RemoteLogSegmentMetadata segment) {
@@ -99,25 +130,48 @@ sealed interface RetentionCycle {
             if (deletions.retries(segment)) {
                 return "their deletion has begun. A clean-up cycle will try to finish it";
             }
+            if (secondCopies.contains(segment)) {
+                return "other segments hold the same records. Such copies go once the log start offset has passed them";
+            }
             return isReplaced(segment)
                     ? "their deletion has begun, and Kafka already counts the same offsets in newer segments or on disk"
                     : "the leader may not know yet that the offsets from " + countsTwiceFrom
                             + " on are tiered, and would count their local copies as well";
         }
 
-        /** Takes note of a segment, and returns false if it is a pending deletion. */
+        /** Takes note of a segment, and returns false if it belongs in no list. */
         private boolean examine(RemoteLogSegmentMetadata segment) {
             if (log.isAfter(segment) || deletions.retries(segment)) {
                 onPendingDeletion.run();
                 return false;
             }
-            if (segment.state() == COPY_SEGMENT_FINISHED) {
-                finished.add(segment.startOffset(), segment.endOffset());
-                if (segment.endOffset() >= log.localOffset() && segment.endOffset() > knownOffset) {
-                    countsTwiceFrom = Math.min(countsTwiceFrom, segment.startOffset());
-                }
+            if (segment.state() != COPY_SEGMENT_FINISHED) {
+                return true;
             }
-            return true;
+            finished.add(segment.startOffset(), segment.endOffset());
+            boolean waits = isLocalAbove(known.beforeAsking(), segment);
+            if (waits) {
+                onWait.run();
+            }
+            boolean isUnacknowledged = isUnacknowledged(segment);
+            if (waits || isUnacknowledged) {
+                countsTwiceFrom = Math.min(countsTwiceFrom, segment.startOffset());
+            }
+            return !isUnacknowledged && !secondCopies.contains(segment);
+        }
+
+        private boolean wouldCount(RemoteLogSegmentMetadata segment) {
+            return segment.state() == COPY_SEGMENT_FINISHED
+                    && log.lineage().contains(segment)
+                    && !isUnacknowledged(segment);
+        }
+
+        private boolean isUnacknowledged(RemoteLogSegmentMetadata segment) {
+            return isLocalAbove(known.acknowledged(), segment) && log.lineage().contains(segment);
+        }
+
+        private boolean isLocalAbove(long offset, RemoteLogSegmentMetadata segment) {
+            return segment.endOffset() >= log.localOffset() && segment.endOffset() > offset;
         }
 
         /**
@@ -131,11 +185,6 @@ sealed interface RetentionCycle {
             long notTiered = finished.firstMissingFrom(Math.max(segment.startOffset(), log.offset()));
             boolean awaitsUpload = notTiered >= log.localOffset() && notTiered > finished.highest();
             return notTiered > segment.endOffset() || awaitsUpload;
-        }
-
-        /** Whether segments were hidden because the leader may not know that they are tiered. */
-        boolean waitsForHighestOffset() {
-            return countsTwiceFrom != Long.MAX_VALUE;
         }
     }
 

@@ -3,6 +3,7 @@ package dev.shelfmark.plugin.broker;
 import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.plugin.broker.LocalLogs.LogStart;
+import dev.shelfmark.plugin.broker.RetentionCycle.KnownOffsets;
 import dev.shelfmark.plugin.broker.RetentionCycle.UnfinishedDeletions;
 import dev.shelfmark.retry.LogThrottle;
 import java.io.IOException;
@@ -15,11 +16,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,7 +43,7 @@ public final class RetentionCycles {
     /** After this many cycles without the highest tiered offset, the copy task does not seem to be running. */
     private static final int LONG_WAIT = 10;
 
-    /** Stands for the offset of a leader that has asked. It stays up to date, because it makes all later uploads. */
+    /** As a known offset, this holds no segment back. */
     private static final long EVERY_OFFSET = Long.MAX_VALUE;
 
     private final String clusterId;
@@ -60,6 +63,14 @@ public final class RetentionCycles {
     /** What a thread is working on. The cycle is null if the thread has an unknown name. */
     private record Task(
             TopicIdPartition partition, @Nullable RetentionCycle cycle) {}
+
+    /** A leader's upload, with the answer to the update that finishes it. */
+    private record Upload(RemoteLogSegmentId id, long endOffset, CompletableFuture<Void> finish) {
+
+        boolean isAcknowledged() {
+            return finish.isDone() && !finish.isCompletedExceptionally();
+        }
+    }
 
     /** What outlasts an election. */
     private static final class Replica {
@@ -89,7 +100,12 @@ public final class RetentionCycles {
         /** The highest tiered offset that the broker had been given when the previous cycle began. */
         private volatile long toldOffset = -1;
 
-        private volatile RetentionCycle.@Nullable Ordinary lastOrdinary;
+        /** Not kept across elections, because a resignation interrupts the thread that is waiting for the answer. */
+        private final AtomicReference<@Nullable Upload> lastUpload = new AtomicReference<>();
+
+        /** Whether the last ordinary cycle has waited for the highest tiered offset. */
+        private volatile boolean hasWaited;
+
         private volatile long waits;
 
         /** Why the log start offset is uncertain, or null if it is not. */
@@ -150,19 +166,34 @@ public final class RetentionCycles {
             replica.tieredOffset = offset.get();
             // Ignore the follower task, because its poll may have begun before this broker was elected.
             if (BrokerThread.current() != BrokerThread.FOLLOWER) {
-                onLeaderAsked(partition);
+                leadershipOf(partition).hasAsked = true;
             }
         }
     }
 
     /** Records that an upload begins, which shows that the leader counts all earlier offsets as tiered. */
-    public void onUpload(TopicIdPartition partition, long startOffset) {
+    public void onUpload(RemoteLogSegmentMetadata segment) {
+        TopicIdPartition partition = segment.topicIdPartition();
         Replica replica = Objects.requireNonNullElseGet(replicas.get(partition), Replica::new);
         synchronized (replica) {
             if (replica.cyclesAfterMove == 0) {
-                replica.tieredOffset = Math.max(replica.tieredOffset, startOffset - 1);
-                onLeaderAsked(partition);
+                // After an unclean election, the last answer can be higher than what Kafka has made of it.
+                long told = Math.min(replica.tieredOffset, segment.endOffset() - 1);
+                replica.tieredOffset = Math.max(told, segment.startOffset() - 1);
+                Leadership leadership = leadershipOf(partition);
+                leadership.hasAsked = true;
+                leadership.lastUpload.set(
+                        new Upload(segment.remoteLogSegmentId(), segment.endOffset(), new CompletableFuture<>()));
             }
+        }
+    }
+
+    /** Records the update that finishes an upload. The leader counts the segment as tiered only if the answer is a success. */
+    public void onUploadFinishing(RemoteLogSegmentId id, CompletableFuture<Void> answer) {
+        Leadership leadership = leadershipOf(id.topicIdPartition());
+        Upload upload = leadership.lastUpload.get();
+        if (upload != null && upload.id.equals(id)) {
+            leadership.lastUpload.compareAndSet(upload, new Upload(id, upload.endOffset, answer));
         }
     }
 
@@ -178,11 +209,10 @@ public final class RetentionCycles {
         }
         replica.cyclesAfterMove = LONG_WAIT;
         replica.tieredOffset = -1;
-        Leadership leadership = led.get(partition);
-        if (leadership != null) {
-            leadership.hasAsked = false;
-            leadership.toldOffset = -1;
-        }
+        Leadership leadership = leadershipOf(partition);
+        leadership.hasAsked = false;
+        leadership.toldOffset = -1;
+        leadership.lastUpload.set(null);
     }
 
     private Optional<Set<Path>> currentFolders(TopicIdPartition partition) {
@@ -194,11 +224,9 @@ public final class RetentionCycles {
         }
     }
 
-    private void onLeaderAsked(TopicIdPartition partition) {
-        Leadership leadership = led.get(partition);
-        if (leadership != null) {
-            leadership.hasAsked = true;
-        }
+    /** The leadership may have just ended, because Kafka announces that before it cancels the tasks. */
+    private Leadership leadershipOf(TopicIdPartition partition) {
+        return Objects.requireNonNullElseGet(led.get(partition), Leadership::new);
     }
 
     /** Returns the segments of a partition that the calling thread may see. If it runs retention, its cycle begins. */
@@ -209,7 +237,7 @@ public final class RetentionCycles {
             RetentionCycle cycle = nextCycle(partition);
             currentTask.set(new Task(partition, cycle));
             return new ShortenedList(partition, "retention's list of the partition", cycle::whyHidden, onShortened)
-                    .filter(segments, cycle::showsInPartition);
+                    .filter(cycle.preview(segments), cycle::showsInPartition);
         }
         if (caller == BrokerThread.OTHER && led.containsKey(partition)) {
             firstUnknownThread.compareAndSet(null, Thread.currentThread().getName());
@@ -219,11 +247,10 @@ public final class RetentionCycles {
     }
 
     private RetentionCycle nextCycle(TopicIdPartition partition) {
-        // The leadership may have just ended, because Kafka announces that before it cancels the task.
-        Leadership leadership = Objects.requireNonNullElseGet(led.get(partition), Leadership::new);
+        Leadership leadership = leadershipOf(partition);
         Replica replica = Objects.requireNonNullElseGet(replicas.get(partition), Replica::new);
         readLogStart(partition, leadership);
-        long knownOffset = nextKnownOffset(partition, leadership, replica);
+        KnownOffsets known = nextKnownOffsets(partition, leadership, replica);
 
         if (replica.isCleanUpDue) {
             boolean onlyBelowLogStart = replica.cleansOnlyBelowLogStart;
@@ -232,27 +259,40 @@ public final class RetentionCycles {
             return new RetentionCycle.CleanUp(leadership.logStart, deletions, onlyBelowLogStart);
         }
         warnOfLongWait(partition, leadership);
-        RetentionCycle.Ordinary cycle = new RetentionCycle.Ordinary(
-                leadership.logStart, knownOffset, deletions, () -> replica.isCleanUpDue = true);
-        leadership.lastOrdinary = cycle;
-        return cycle;
+        return new RetentionCycle.Ordinary(
+                leadership.logStart,
+                known,
+                deletions,
+                () -> replica.isCleanUpDue = true,
+                () -> leadership.hasWaited = true);
     }
 
     /**
-     * Returns the highest tiered offset that the leader is certain to know in the cycle that begins. The latest answer
+     * Returns what the leader knows in the cycle that begins. The latest answer about the highest tiered offset
      * does not count yet, because it may have gone to a thread that applies it only after this cycle has measured the log.
      */
-    private long nextKnownOffset(TopicIdPartition partition, Leadership leadership, Replica replica) {
+    private KnownOffsets nextKnownOffsets(TopicIdPartition partition, Leadership leadership, Replica replica) {
         synchronized (replica) {
             noticeMove(partition, replica);
             replica.cyclesAfterMove = Math.max(0, replica.cyclesAfterMove - 1);
-            long knownOffset = leadership.toldOffset;
+            long told = leadership.toldOffset;
             leadership.toldOffset = leadership.hasAsked ? EVERY_OFFSET : replica.tieredOffset;
-            return knownOffset;
+            long acknowledged = acknowledgedOffset(leadership, replica);
+            return new KnownOffsets(told, told < 0 ? acknowledged : Math.min(told, acknowledged));
         }
     }
 
-    /** If the log cannot be read, the last offsets stay in force. */
+    private static long acknowledgedOffset(Leadership leadership, Replica replica) {
+        if (!leadership.hasAsked && replica.tieredOffset < 0) {
+            // Kafka 4.4 would not ask if the partition's list were empty. Until it has, the epochs' lists are cut
+            // anyway.
+            return EVERY_OFFSET;
+        }
+        Upload upload = leadership.lastUpload.get();
+        return Math.max(replica.tieredOffset, upload != null && upload.isAcknowledged() ? upload.endOffset : -1);
+    }
+
+    /** If the log cannot be read, the last offsets and epochs stay in force. */
     private void readLogStart(TopicIdPartition partition, Leadership leadership) {
         try {
             LogStart read = logs.logStart(partition.topic(), KafkaMapping.key(clusterId, partition));
@@ -288,8 +328,8 @@ public final class RetentionCycles {
      * {@code check} can tell the two apart, and reports the uploads that are behind.
      */
     private void warnOfLongWait(TopicIdPartition partition, Leadership leadership) {
-        RetentionCycle.Ordinary previous = leadership.lastOrdinary;
-        long waits = previous != null && previous.waitsForHighestOffset() ? leadership.waits + 1 : 0;
+        long waits = leadership.hasWaited ? leadership.waits + 1 : 0;
+        leadership.hasWaited = false;
         leadership.waits = waits;
         if (waits == LONG_WAIT) {
             warnings.log(
@@ -316,7 +356,7 @@ public final class RetentionCycles {
                 .map(Task::cycle)
                 .map(cycle -> new ShortenedList(
                                 partition, "retention's list of an epoch", cycle::whyHidden, onShortened)
-                        .filter(segments, cycle::showsInEpoch))
+                        .filter(cycle.preview(segments), cycle::showsInEpoch))
                 .orElse(segments);
     }
 

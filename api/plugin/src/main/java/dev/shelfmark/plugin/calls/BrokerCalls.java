@@ -20,6 +20,7 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.apache.kafka.server.log.remote.storage.RemotePartitionDeleteMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 
@@ -60,15 +61,19 @@ public final class BrokerCalls {
     public CompletableFuture<Void> add(RemoteLogSegmentMetadata segment) {
         contact.checkUpload();
         TopicIdPartition partition = segment.topicIdPartition();
-        retention.onUpload(partition, segment.startOffset());
+        retention.onUpload(segment);
         return bridge.write(new WriteRequest(
                 "add", partition, KafkaMapping.event(segment), topic -> topic.addRemoteLogSegmentMetadata(segment)));
     }
 
     public CompletableFuture<Void> update(RemoteLogSegmentMetadataUpdate update) {
         MetadataEvent event = KafkaMapping.event(update).because(metadataThread.reasonFor(update.state()));
-        return bridge.write(new WriteRequest(
+        CompletableFuture<Void> answer = bridge.write(new WriteRequest(
                 "update", update.topicIdPartition(), event, topic -> topic.updateRemoteLogSegmentMetadata(update)));
+        if (update.state() == RemoteLogSegmentState.COPY_SEGMENT_FINISHED) {
+            retention.onUploadFinishing(update.remoteLogSegmentId(), answer);
+        }
+        return answer;
     }
 
     public CompletableFuture<Void> deletePartition(RemotePartitionDeleteMetadata deletion) {
@@ -116,7 +121,7 @@ public final class BrokerCalls {
             Iterator<RemoteLogSegmentMetadata> segments = read(
                     Read.LIST,
                     () -> isDeletion ? reads.listForDeletion(partition) : reads.list(partition),
-                    topic -> topic.listRemoteLogSegments(partition));
+                    topic -> LogStartProtection.lowestFirst(topic.listRemoteLogSegments(partition)));
             return LogStartProtection.highestFirst(retention.begin(partition, segments));
         } catch (ReplicaNotAvailableException e) {
             if (isDeletion) {
@@ -141,7 +146,7 @@ public final class BrokerCalls {
             // Kafka selects what to delete from this list, and the store may have been slow since the cycle began.
             contact.checkRetention();
         }
-        return retention.ofEpoch(partition, segments);
+        return retention.ofEpoch(partition, logStart.withoutStranded(partition, segments));
     }
 
     private boolean mustHideSegments(TopicIdPartition partition, int epoch) throws RemoteStorageException {

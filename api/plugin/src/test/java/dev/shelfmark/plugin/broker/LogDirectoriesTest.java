@@ -35,6 +35,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LogDirectoriesTest {
 
     /** No other test's broker has this id, so that none of them uses the MBeans of this one. */
+    private static final Lineage LINEAGE =
+            new Lineage(List.of(new EpochOffset(2, 100), new EpochOffset(5, 250), new EpochOffset(6, 300)));
+
     private static final int BROKER = 71;
 
     private static final PartitionKey ORDERS = new PartitionKey("c", new UUID(1, 2), 0);
@@ -142,7 +145,8 @@ class LogDirectoriesTest {
         measuredLog(topic);
         metrics(topic, measured, segments, () -> bytes);
 
-        assertThat(directories.logStart(topic, ORDERS)).isEqualTo(new LocalLogs.LogStart(expected, 2, 260, false));
+        assertThat(directories.logStart(topic, ORDERS))
+                .isEqualTo(new LocalLogs.LogStart(expected, 2, 260, false, LINEAGE));
     }
 
     @ParameterizedTest
@@ -229,13 +233,15 @@ class LogDirectoriesTest {
         ManagementFactory.getPlatformMBeanServer().unregisterMBean(size);
         registered.remove(size);
 
-        assertThat(directories.logStart("filtered", ORDERS)).isEqualTo(new LocalLogs.LogStart(100, 2, 260, true));
+        assertThat(directories.logStart("filtered", ORDERS))
+                .isEqualTo(new LocalLogs.LogStart(100, 2, 260, true, LINEAGE));
     }
 
     @Test
     void withoutTheMetricTheLogStartsWithItsFirstEpoch() throws IOException {
         Path epochs = log(first.resolve("orders-0"), ORDERS.topicId(), 260).resolve("leader-epoch-checkpoint");
-        assertThat(directories.logStart("orders", ORDERS)).isEqualTo(new LocalLogs.LogStart(100, 2, 260, true));
+        assertThat(directories.logStart("orders", ORDERS))
+                .isEqualTo(new LocalLogs.LogStart(100, 2, 260, true, LINEAGE));
 
         Files.write(epochs, List.of("0", "0"));
         assertThat(directories.logStart("orders", ORDERS).offset()).isZero();

@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.store.PartitionKey;
 import java.nio.file.Path;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
@@ -16,10 +20,12 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The log on disk begins at offset 15, and one segment is being deleted. */
+/** The log on disk begins at offset 15, and a segment has three records. */
 final class LogStartProtectionTest {
 
     private static final TopicIdPartition ORDERS = new TopicIdPartition(Uuid.randomUuid(), 0, "orders");
+
+    private long firstRetained;
 
     private final LocalLogs logs = new LocalLogs() {
         @Override
@@ -34,7 +40,7 @@ final class LogStartProtectionTest {
 
         @Override
         public LogStart logStart(String topic, PartitionKey key) {
-            return new LogStart(0, 0, 15, false);
+            return new LogStart(0, 0, 15, false, new Lineage(List.of(new EpochOffset(0, firstRetained))));
         }
     };
 
@@ -56,6 +62,35 @@ final class LogStartProtectionTest {
         for (var left : List.of(List.of(one, other), List.of(other, one))) {
             assertThat(protection.mustHide(ORDERS, 0, left.iterator())).isEqualTo(isHidden);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a copy before a hole, 12, 3 12 15, 12 15",
+        "two holes, 12, 0 4 9 12, 9 12",
+        "no hole, 12, 3 6 9 12, 3 6 9 12",
+        "the log continues on disk, 15, 3 6, ''",
+        "retained records have no row, 12, 3 13, 3 13",
+        "retained records are not on disk either, 14, 3, 3",
+        "a hole among retained records, 3, 3 12, 3 12"
+    })
+    void theCopyTaskStartsNoLogBeforeAnExpiredHole(String history, long firstRetained, String starts, String shown) {
+        this.firstRetained = firstRetained;
+
+        assertThat(shownTo("kafka-rlm-copy-thread-pool-0", starts)).as(history).isEqualTo(shown);
+        assertThat(shownTo("kafka-rlm-expiration-thread-pool-0", starts)).isEqualTo(starts);
+    }
+
+    private String shownTo(String thread, String starts) {
+        Iterator<RemoteLogSegmentMetadata> all = Stream.of(starts.split(" ", -1))
+                .map(start -> segment(RemoteLogSegmentState.COPY_SEGMENT_FINISHED, Long.parseLong(start)))
+                .iterator();
+        StringJoiner shown = new StringJoiner(" ");
+        CompletableFuture.supplyAsync(
+                        () -> protection.withoutStranded(ORDERS, all), task -> new Thread(task, thread).start())
+                .join()
+                .forEachRemaining(segment -> shown.add(Long.toString(segment.startOffset())));
+        return shown.toString();
     }
 
     private static RemoteLogSegmentMetadata segment(RemoteLogSegmentState state, long start) {

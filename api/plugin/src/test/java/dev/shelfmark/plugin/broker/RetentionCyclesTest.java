@@ -10,7 +10,6 @@ import dev.shelfmark.store.PartitionKey;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
@@ -54,13 +54,13 @@ final class RetentionCyclesTest {
     private static final Path OLD_FOLDER = Path.of("first", "orders-0");
     private static final Path NEW_FOLDER = Path.of("second", "orders-0");
     private static final int BYTES = 100;
+    private static final int LOST_EPOCH = 7;
     private static final long UNLIMITED = -1;
 
     private final Kafka kafka;
     private RetentionCycles cycles;
     private final List<RemoteLogSegmentMetadata> rows = new ArrayList<>();
     private final List<RemoteLogSegmentMetadata> deleted = new ArrayList<>();
-    private final Set<RemoteLogSegmentId> ofLostLineage = new HashSet<>();
     private final Set<RemoteLogSegmentId> ofPassedEpochs = new HashSet<>();
     private final Set<RemoteLogSegmentId> undeletable = new HashSet<>();
     private String threadName = "";
@@ -116,7 +116,8 @@ final class RetentionCyclesTest {
             if (!isFileReadable) {
                 throw new IOException("Input/output error");
             }
-            return new LogStart(hasMetric ? logStart : fileStart, firstEpoch, localStart, !hasMetric);
+            Lineage lineage = new Lineage(List.of(new EpochOffset(firstEpoch, fileStart)));
+            return new LogStart(hasMetric ? logStart : fileStart, firstEpoch, localStart, !hasMetric, lineage);
         }
     }
 
@@ -163,7 +164,7 @@ final class RetentionCyclesTest {
         cycles.onBecomeLeader(Set.of(ORDERS));
         cycles.onHighestOffsetAnswered(ORDERS, Optional.empty());
         cycles.onHighestOffsetAnswered(ORDERS, Optional.of(9L));
-        cycles.onUpload(ORDERS, 10);
+        cycles.onUpload(segment(10, 10, COPY_SEGMENT_STARTED));
         run(2);
 
         assertThat(looksAtDisks).isZero();
@@ -305,10 +306,12 @@ final class RetentionCyclesTest {
     }
 
     @Test
-    void aSegmentInsideADeletedSegmentCountsButDeletesNoExtraRecords() {
+    void segmentsInsideAnotherDoNotCountAndGoAfterIt() {
         replaceTheFirstSegmentByAnOuterOne(COPY_SEGMENT_FINISHED);
-        limit = 9 * BYTES;
+        limit = 8 * BYTES;
+        assertThat(run(5)).isZero();
 
+        limit = 7 * BYTES;
         assertThat(run(5)).isEqualTo(3);
         assertThat(rows).hasSize(7);
     }
@@ -349,19 +352,7 @@ final class RetentionCyclesTest {
     @Test
     void anInnerSegmentOfALostLineageDoesNotMakeKafkaCountLostLineages() {
         replaceTheFirstSegmentByAnOuterOne(COPY_SEGMENT_FINISHED);
-        RemoteLogSegmentMetadata lost = new RemoteLogSegmentMetadata(
-                RemoteLogSegmentId.generateNew(ORDERS),
-                1,
-                1,
-                0,
-                1,
-                0,
-                BYTES,
-                Optional.empty(),
-                COPY_SEGMENT_FINISHED,
-                Map.of(1, 1L));
-        rows.add(1, lost);
-        ofLostLineage.add(lost.remoteLogSegmentId());
+        addOfLostLineage(1);
 
         run(2);
 
@@ -463,7 +454,7 @@ final class RetentionCyclesTest {
 
     @Test
     void aLeftoverThatKafkaNeverDeletesNeitherStopsRetentionNorLiftsItsProtection() {
-        ofLostLineage.add(add(0, COPY_SEGMENT_FINISHED).remoteLogSegmentId());
+        addOfLostLineage(0);
         isDatabaseRefusing = true;
         assertThat(run(6)).isEqualTo(4);
         isDatabaseRefusing = false;
@@ -535,7 +526,7 @@ final class RetentionCyclesTest {
 
     @Test
     void aFirstCycleDoesNotMakeKafkaCountALostLineage() {
-        ofLostLineage.add(add(7, COPY_SEGMENT_FINISHED).remoteLogSegmentId());
+        addOfLostLineage(7);
         keepLocallyFrom(0);
         run(1);
         localBytes = 0;
@@ -626,7 +617,7 @@ final class RetentionCyclesTest {
         moveToAnotherLogDirectory();
         assertThat(run(3)).isZero();
 
-        cycles.onUpload(ORDERS, 10);
+        cycles.onUpload(segment(10, 10, COPY_SEGMENT_STARTED));
         assertThat(run(15)).as("the upload may come from the old log").isZero();
 
         learnTheHighestOffset();
@@ -660,7 +651,7 @@ final class RetentionCyclesTest {
     void uploadsEndTheWaitAfterAMoveIfKafkaNeverAsks() {
         moveToAnotherLogDirectory();
         run(10);
-        cycles.onUpload(ORDERS, 0);
+        cycles.onUpload(segment(10, 10, COPY_SEGMENT_STARTED));
         localBytes = 0;
 
         assertThat(run(2)).isEqualTo(4);
@@ -670,7 +661,7 @@ final class RetentionCyclesTest {
     void uploadsCountAgainOnceAMovedLeaderHasHeardThatNothingIsTiered() {
         moveToAnotherLogDirectory();
         cycles.onHighestOffsetAnswered(ORDERS, Optional.empty());
-        cycles.onUpload(ORDERS, 0);
+        cycles.onUpload(segment(10, 10, COPY_SEGMENT_STARTED));
         localBytes = 0;
 
         assertThat(run(2)).isEqualTo(4);
@@ -727,7 +718,8 @@ final class RetentionCyclesTest {
         add(10, COPY_SEGMENT_FINISHED);
         assertThat(run(5)).isZero();
 
-        learnTheHighestOffset();
+        cycles.onHighestOffsetAnswered(ORDERS, Optional.of(10L));
+        localBytes = 0;
         limit = 6 * BYTES;
         assertThat(run(2)).isEqualTo(5);
     }
@@ -735,7 +727,7 @@ final class RetentionCyclesTest {
     @Test
     void aLeaderThatIsElectedAgainStillKnowsOfItsOwnUploads() {
         cycles.onHighestOffsetAnswered(ORDERS, Optional.of(4L));
-        cycles.onUpload(ORDERS, 9);
+        cycles.onUpload(segment(9, 9, COPY_SEGMENT_STARTED));
         cycles.onResignation(Set.of(ORDERS));
         cycles.onBecomeLeader(Set.of(ORDERS));
         localStart = 0;
@@ -791,7 +783,7 @@ final class RetentionCyclesTest {
 
     @Test
     void aSegmentInDeletionBetweenFinishedOnesIsNotSkippedOnKafka39() {
-        cycles.onUpload(ORDERS, 10);
+        cycles.onUpload(segment(10, 10, COPY_SEGMENT_STARTED));
         limit = UNLIMITED;
         run(1);
         rows.remove(3);
@@ -835,20 +827,121 @@ final class RetentionCyclesTest {
         assertThat(run(1)).isEqualTo(4);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void secondCopiesCostNoRecordsAndGoOnceTheLogStartHasPassedThem(int records) {
+        limit = 10 * BYTES;
+        for (int offset = 0; offset < 6; offset += records) {
+            rows.add(segment(offset, offset + records - 1, COPY_SEGMENT_FINISHED));
+        }
+        assertThat(run(3)).isZero();
+
+        limit = 4 * BYTES;
+        assertThat(run(2)).isEqualTo(6);
+        assertThat(rows).hasSize(4);
+    }
+
+    @Test
+    void copiesThatArriveDuringACycleCostNoRecords() {
+        afterFirstList = () -> add(7, COPY_SEGMENT_FINISHED);
+
+        assertThat(run(3)).isEqualTo(4);
+    }
+
+    @Test
+    void copiesStayHiddenIfTheEpochsBecomeUnreadable() {
+        add(7, COPY_SEGMENT_FINISHED);
+        run(2);
+        isFileReadable = false;
+
+        assertThat(run(3)).isEqualTo(4);
+    }
+
+    @Test
+    void withoutALineageNoSegmentIsTakenForACopy() {
+        isFileReadable = false;
+        add(7, COPY_SEGMENT_FINISHED);
+
+        assertThat(run(3)).isEqualTo(5);
+    }
+
+    /** The answer is too high if an unclean election has truncated the log. */
+    @ParameterizedTest
+    @ValueSource(longs = {9, 50})
+    void anUploadWhoseAnswerIsLostCountsOnlyAsALocalSegment(long highestOffset) {
+        cycles.onHighestOffsetAnswered(ORDERS, Optional.of(highestOffset));
+        run(2);
+        localStart = 10;
+        localBytes = BYTES;
+        CompletableFuture<Void> answer = upload(10);
+        assertThat(run(2)).isEqualTo(5);
+        answer.completeExceptionally(new IOException("the outcome is unknown"));
+        assertThat(run(2)).isEqualTo(5);
+
+        upload(10).complete(null);
+        localBytes = 0;
+        assertThat(run(2)).isEqualTo(5);
+        limit = 5 * BYTES;
+        assertThat(run(1)).isEqualTo(6);
+    }
+
+    @Test
+    void aReplacedLeadersUploadCountsOnlyAsALocalSegment() {
+        run(2);
+        localStart = 10;
+        localBytes = BYTES;
+        add(10, COPY_SEGMENT_FINISHED);
+
+        assertThat(run(3)).isEqualTo(5);
+    }
+
+    @Test
+    void aFormerFollowersFirstAnswerAsALeaderMayReachTheLogLate() {
+        electAfterAPoll(8);
+        keepLocallyFrom(9);
+        run(3);
+        cycles.onHighestOffsetAnswered(ORDERS, Optional.of(9L));
+        afterLocalSize = () -> localBytes = 0;
+
+        assertThat(run(3)).isEqualTo(4);
+    }
+
+    /** Commits an upload of this leader, and returns the answer that the leader is waiting for. */
+    private CompletableFuture<Void> upload(long offset) {
+        RemoteLogSegmentMetadata segment = add(offset, COPY_SEGMENT_FINISHED);
+        CompletableFuture<Void> answer = new CompletableFuture<>();
+        cycles.onUpload(segment);
+        cycles.onUploadFinishing(segment.remoteLogSegmentId(), answer);
+        return answer;
+    }
+
     private RemoteLogSegmentMetadata add(long offset, RemoteLogSegmentState state) {
-        RemoteLogSegmentMetadata segment = new RemoteLogSegmentMetadata(
+        RemoteLogSegmentMetadata segment = segment(offset, offset, state);
+        rows.add(segment);
+        return segment;
+    }
+
+    private void addOfLostLineage(long offset) {
+        rows.add(segment(offset, offset, COPY_SEGMENT_FINISHED, LOST_EPOCH));
+    }
+
+    private static RemoteLogSegmentMetadata segment(long start, long end, RemoteLogSegmentState state) {
+        return segment(start, end, state, 0);
+    }
+
+    private static RemoteLogSegmentMetadata segment(long start, long end, RemoteLogSegmentState state, int epoch) {
+        int bytes = BYTES * (int) (end - start + 1);
+        return new RemoteLogSegmentMetadata(
                 RemoteLogSegmentId.generateNew(ORDERS),
-                offset,
-                offset,
+                start,
+                end,
                 0,
                 1,
                 0,
-                BYTES,
+                bytes,
                 Optional.empty(),
                 state,
-                Map.of(0, offset));
-        rows.add(segment);
-        return segment;
+                Map.of(epoch, start));
     }
 
     /** Runs cycles, and returns the log start offset. */
@@ -865,10 +958,8 @@ final class RetentionCyclesTest {
     }
 
     private void runCycle() {
-        // Kafka's own manager lists a partition in any order.
-        List<RemoteLogSegmentMetadata> shuffled = new ArrayList<>(rows);
-        Collections.reverse(shuffled);
-        List<RemoteLogSegmentMetadata> all = toList(cycles.begin(ORDERS, shuffled.iterator()));
+        List<RemoteLogSegmentMetadata> all =
+                toList(cycles.begin(ORDERS, LogStartProtection.lowestFirst(rows.iterator())));
         afterFirstList.run();
         sizeMetric = bytes(all.stream(), COPY_SEGMENT_FINISHED, DELETE_SEGMENT_STARTED);
         if (all.isEmpty()) {
@@ -906,7 +997,7 @@ final class RetentionCyclesTest {
     }
 
     private boolean isValid(RemoteLogSegmentMetadata segment) {
-        return !ofLostLineage.contains(segment.remoteLogSegmentId()) && !isOfPassedEpoch(segment);
+        return !segment.segmentLeaderEpochs().containsKey(LOST_EPOCH) && !isOfPassedEpoch(segment);
     }
 
     private boolean isOfPassedEpoch(RemoteLogSegmentMetadata segment) {

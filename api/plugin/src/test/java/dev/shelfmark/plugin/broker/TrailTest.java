@@ -69,7 +69,7 @@ final class TrailTest {
 
         @Override
         public LogStart logStart(String topic, PartitionKey key) {
-            return new LogStart(20, 0, 40, false);
+            return new LogStart(20, 0, 40, false, new Lineage(List.of(new EpochOffset(0, 20))));
         }
     };
 
@@ -159,6 +159,21 @@ final class TrailTest {
                         leftOut(
                                 "20 to 29 (1 segment)",
                                 "their deletion has begun, and Kafka already counts the same offsets in newer segments or on disk"));
+    }
+
+    @Test
+    void aSecondCopyIsNamedAsSuch() {
+        RetentionCycles cycles = cycles(UnfinishedDeletions.ARE_RETRIED);
+        List<RemoteLogSegmentMetadata> twice = List.of(rows.get(4), segment(30, COPY_SEGMENT_FINISHED));
+        log.reset();
+
+        cycles.ofEpoch(ORDERS, twice.iterator()).forEachRemaining(segment -> {});
+
+        assertThat(newLines())
+                .containsExactly(
+                        leftOut(
+                                "30 to 39 (1 segment)",
+                                "other segments hold the same records. Such copies go once the log start offset has passed them"));
     }
 
     private static String leftOut(String offsets, String reason) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import dev.shelfmark.plugin.broker.EpochOffset;
+import dev.shelfmark.plugin.broker.Lineage;
 import dev.shelfmark.plugin.broker.LocalLogs;
 import dev.shelfmark.plugin.config.PluginEnvironment;
 import dev.shelfmark.store.PartitionKey;
@@ -60,7 +61,7 @@ class LogComparisonTest {
 
         @Override
         public LogStart logStart(String topic, PartitionKey key) {
-            return new LogStart(logStart, 0, logStart, false);
+            return new LogStart(logStart, 0, logStart, false, Lineage.UNKNOWN);
         }
     }
 
