@@ -115,7 +115,7 @@ public final class LogStartProtection {
      * Returns the copy task's list of an epoch without the expired segments that have a hole behind them. Other callers
      * get the whole list.
      *
-     * <p>Second copies are deleted a cycle after their originals. Suppose that offsets 0 to 39 have expired, that only a
+     * <p>Second copies are deleted two cycles after their originals. Suppose that offsets 0 to 39 have expired, that only a
      * copy of 10 to 19 is left, and that a kill sets the log start offset back. Kafka would start the log at 10, where
      * consumers get stuck. The leader epochs still start at 40, so we let Kafka go that far, but never further.
      */

@@ -837,7 +837,7 @@ final class RetentionCyclesTest {
         assertThat(run(3)).isZero();
 
         limit = 4 * BYTES;
-        assertThat(run(2)).isEqualTo(6);
+        assertThat(run(3)).isEqualTo(6);
         assertThat(rows).hasSize(4);
     }
 
