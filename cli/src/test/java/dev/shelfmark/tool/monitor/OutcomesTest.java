@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -234,6 +235,65 @@ final class OutcomesTest extends WatchedTopic {
         partition.delete(0);
         rounds(1);
         assertThat(findings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 50})
+    void secondCopiesMakeNothingOverdueAndHideNoStall(int shift) {
+        partition.configure("retention.bytes=" + 40 * SEGMENT);
+        partition.tier(40);
+        for (int segment = 0; segment < 30; segment++) {
+            if (segment == 15) {
+                watch(Manager.SHELFMARK, "");
+            }
+            partition.uploadElsewhere(100L * segment + shift, 100L * segment + shift + 99, shell.now);
+        }
+        rounds(4);
+        assertThat(findings()).isEmpty();
+        assertThat(situations(Manager.SHELFMARK)).contains("NEXT_DELETION");
+        assertThat(situations(Manager.KAFKA)).as("without the plugin").contains("DELETION_DUE");
+
+        partition.tier(1);
+        rounds(4);
+        assertThat(findings()).containsExactly("OVERDUE_RETENTION orders");
+        assertThat(situations(Manager.SHELFMARK)).contains("DELETION_DUE");
+    }
+
+    @Test
+    void anExpiredCopyIsOverdueOnlyOnceTheLogStartHasPassedIt() {
+        partition.configure(WEEK);
+        partition.tier(3);
+        partition.uploadElsewhere(50, 149, shell.now.minus(Duration.ofDays(8)));
+        partition.startAt(100);
+        partition.delete(0);
+        watch(Manager.SHELFMARK, "");
+        rounds(4);
+        assertThat(findings()).isEmpty();
+
+        partition.startAt(200);
+        partition.delete(1);
+        rounds(4);
+        assertThat(findings()).containsExactly("OVERDUE_RETENTION orders");
+    }
+
+    @Test
+    void anUploadThatTheLeaderHasMissedIsNotOverdue() {
+        partition.configure(WEEK);
+        partition.tier(1);
+        partition.end += 60;
+        partition.uploadElsewhere(100, 149, shell.now.minus(Duration.ofDays(8)));
+        partition.startAt(100);
+        partition.delete(0);
+        watch(Manager.SHELFMARK, "");
+
+        rounds(4);
+
+        assertThat(findings()).isEmpty();
+        assertThat(situations(Manager.SHELFMARK)).contains("NEXT_DELETION");
+    }
+
+    private List<String> situations(Manager manager) {
+        return once(manager, "explain orders --output json").values("situation");
     }
 
     @Test

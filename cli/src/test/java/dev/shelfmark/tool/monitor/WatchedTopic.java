@@ -133,6 +133,15 @@ abstract class WatchedTopic extends TieredCluster {
             }
         }
 
+        /** Adds a segment that a replaced leader has uploaded. */
+        void uploadElsewhere(long first, long last, Instant newestRecord) {
+            SegmentRecord segment = segment(first, last).toBuilder()
+                    .maxTimestampMs(newestRecord.toEpochMilli())
+                    .sizeInBytes((int) (last - first + 1) * SEGMENT / 100)
+                    .build();
+            report(segment, COPY_SEGMENT_STARTED, COPY_SEGMENT_FINISHED);
+        }
+
         /** Tiers a segment of which neither manager has kept a trace. */
         void tierWithoutRow() {
             end += 100;

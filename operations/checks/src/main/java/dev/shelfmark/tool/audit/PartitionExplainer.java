@@ -143,6 +143,12 @@ record PartitionExplainer(PartitionFacts partition, Instant now, Duration stalle
         if (log == null || !log.topic().tiered()) {
             return Optional.empty();
         }
+        if (partition.hiddenFrom() <= log.start()) {
+            String text =
+                    "the leader has missed the upload of the oldest segment, which therefore stays until the leader"
+                            + " has uploaded or deleted its own copy of the records.";
+            return note(Situation.NEXT_DELETION, 0, text, "");
+        }
         RetentionCycle cycle = RetentionCycle.of(partition, RetentionCycle.Overrides.NONE, now);
         if (cycle.segments() > 0) {
             String text = (cycle.exact() ? "" : "at least ") + Formats.bytes(cycle.bytes()) + " in "

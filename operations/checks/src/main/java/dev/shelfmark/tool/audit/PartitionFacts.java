@@ -7,6 +7,7 @@ import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.check.snapshot.PartitionRows;
+import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
 import dev.shelfmark.tool.support.cluster.UploadProgress;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import java.util.List;
@@ -21,11 +22,21 @@ import org.jspecify.annotations.Nullable;
  * @param log null if the brokers were not asked, or do not have the topic
  * @param live the segments that are not deleted, by start offset, without those that are not part of the log
  * @param damaged whether the summary's count of live segments differs from the rows, so that brokers refuse the partition
+ * @param isProtected whether the plugin shortens the lists that retention gets
+ * @param hiddenFrom the start offset from which retention sees no segment for now
  */
 record PartitionFacts(
-        int number, @Nullable PartitionLog log, List<SegmentRecord> live, UploadProgress uploads, boolean damaged) {
+        int number,
+        @Nullable PartitionLog log,
+        List<SegmentRecord> live,
+        UploadProgress uploads,
+        boolean damaged,
+        boolean isProtected,
+        long hiddenFrom) {
 
-    static PartitionFacts of(int number, @Nullable PartitionLog log, PartitionRows rows, List<Finding> findings) {
+    static PartitionFacts of(
+            PartitionSnapshot snapshot, @Nullable PartitionLog log, List<Finding> findings, boolean isProtected) {
+        PartitionRows rows = snapshot.rows();
         boolean damaged = findings.stream()
                 .map(Finding::cause)
                 .anyMatch(cause -> cause == FindingCause.SUMMARY_MISMATCH || cause == FindingCause.UNREADABLE_ROW);
@@ -36,7 +47,9 @@ record PartitionFacts(
         List<SegmentRecord> live = rows.live().stream()
                 .filter(segment -> outsideLog.isEmpty() || !outsideLog.contains(TextualId.of(segment.segmentId())))
                 .toList();
-        return new PartitionFacts(number, log, live, new UploadProgress(rows.summary(), rows.all(), log), damaged);
+        UploadProgress uploads = new UploadProgress(rows.summary(), rows.all(), log);
+        long hiddenFrom = isProtected ? snapshot.unacknowledgedFrom() : Long.MAX_VALUE;
+        return new PartitionFacts(snapshot.key().partition(), log, live, uploads, damaged, isProtected, hiddenFrom);
     }
 
     /** Returns the live segments in a state, by start offset. */

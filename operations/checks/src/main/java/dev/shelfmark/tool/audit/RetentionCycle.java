@@ -1,16 +1,19 @@
 package dev.shelfmark.tool.audit;
 
+import dev.shelfmark.catalogue.rules.SmallestCover;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.support.cluster.RetentionLimits;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one cycle of Kafka's retention deletes of a partition from the remote storage.
+ * What one cycle of Kafka's retention deletes of a partition from the remote storage, with the clean-up after it.
  *
  * @param oldestKept null if the cycle keeps no segment
  * @param bytesToGrow by how much the log must grow until {@code retention.bytes} deletes {@code oldestKept}; -1 without
@@ -57,19 +60,33 @@ record RetentionCycle(
         boolean exact = !partition.damaged() && logStart >= 0 && (limitBytes < 0 || localOnlyBytes >= 0);
 
         List<SegmentRecord> finished = partition.segmentsIn(SegmentState.COPY_SEGMENT_FINISHED);
-        long total = finished.stream().mapToLong(SegmentRecord::sizeInBytes).sum();
-        long kept = total;
-        for (int deleted = 0; deleted < finished.size(); deleted++) {
-            SegmentRecord segment = finished.get(deleted);
-            // Kafka counts the records that are not tiered too.
-            long sizeWithout = kept - segment.sizeInBytes() + Math.max(0, localOnlyBytes);
-            if (!limits.deletes(segment, sizeWithout, now) && segment.endOffset() >= logStart) {
-                long toGrow = limitBytes < 0 ? -1 : limitBytes - sizeWithout;
-                return new RetentionCycle(partition.number(), deleted, total - kept, kept, segment, toGrow, exact);
-            }
-            kept -= segment.sizeInBytes();
+        List<SegmentRecord> counted = new ArrayList<>(finished);
+        if (partition.isProtected()) {
+            counted.removeAll(Set.copyOf(SmallestCover.OF_ROWS.secondCopies(finished.stream(), logStart)));
         }
-        return new RetentionCycle(partition.number(), finished.size(), total, 0, null, -1, exact);
+        // Kafka counts the records that are not tiered too.
+        long sizeWithout = sizeOf(counted) + Math.max(0, localOnlyBytes);
+        long newStart = logStart;
+        for (SegmentRecord segment : counted) {
+            sizeWithout -= segment.sizeInBytes();
+            if (!limits.deletes(segment, sizeWithout, now) && segment.endOffset() >= newStart) {
+                List<SegmentRecord> deleted = below(newStart, finished);
+                long kept = sizeOf(finished) - sizeOf(deleted);
+                long toGrow = limitBytes < 0 ? -1 : limitBytes - sizeWithout;
+                return new RetentionCycle(
+                        partition.number(), deleted.size(), sizeOf(deleted), kept, segment, toGrow, exact);
+            }
+            newStart = Math.max(newStart, segment.endOffset() + 1);
+        }
+        return new RetentionCycle(partition.number(), finished.size(), sizeOf(finished), 0, null, -1, exact);
+    }
+
+    private static List<SegmentRecord> below(long logStart, List<SegmentRecord> segments) {
+        return segments.stream().filter(row -> row.endOffset() < logStart).toList();
+    }
+
+    private static long sizeOf(List<SegmentRecord> segments) {
+        return segments.stream().mapToLong(SegmentRecord::sizeInBytes).sum();
     }
 
     @Nullable

@@ -54,13 +54,14 @@ record TopicExplainer(
         Set<PartitionKey> stoppedLeaders = topic.keys().stream()
                 .filter(key -> catalogue.blocksUploads(topic.logs().get(key)))
                 .collect(Collectors.toSet());
+        boolean isProtected = checker.protectsRetention();
         CheckSummary summary = checker.checkTopic(
                 Set.copyOf(topic.keys()),
                 stoppedLeaders,
-                (checked, rows) -> {
+                (checked, snapshot) -> {
                     PartitionKey key = checked.place().key();
                     PartitionFacts partition =
-                            PartitionFacts.of(key.partition(), topic.logs().get(key), rows, checked.findings());
+                            PartitionFacts.of(snapshot, topic.logs().get(key), checked.findings(), isProtected);
                     sizes.add(partition);
                     notes.addAll(explainer.notes(worthStating(checked.findings())));
                     notes.addAll(explainPartition(partition));

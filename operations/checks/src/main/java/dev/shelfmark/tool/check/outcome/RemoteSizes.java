@@ -8,7 +8,6 @@ import dev.shelfmark.store.admin.Excerpt;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,20 +21,20 @@ public final class RemoteSizes {
     private final Map<PartitionKey, RemoteSize> sizes = new ConcurrentHashMap<>();
 
     /**
-     * Returns the size in bytes, given all of a partition's rows.
+     * Returns the size, given all of a partition's rows.
      *
      * @param versionBefore a version that the partition had before the rows were read
      */
-    public long ofAllRows(PartitionKey key, long versionBefore, Collection<SegmentRecord> rows) {
+    public RemoteSize ofAllRows(PartitionKey key, long versionBefore, Collection<SegmentRecord> rows) {
         sizes.put(key, RemoteSize.ZERO.at(versionBefore, rows));
-        return RemoteSize.ZERO.at(Long.MAX_VALUE, rows).bytes();
+        return RemoteSize.ZERO.at(Long.MAX_VALUE, rows);
     }
 
     /**
-     * Returns the size in bytes at an excerpt's version; empty if only a reading of all rows can tell. The catalogue is
+     * Returns the size at an excerpt's version, or {@link RemoteSize#UNKNOWN}. The catalogue is
      * asked for the changed rows only if the partition has changed by more than the excerpt shows.
      */
-    public OptionalLong ofExcerpt(PartitionKey key, Excerpt excerpt, CatalogueListing listing) {
+    public RemoteSize ofExcerpt(PartitionKey key, Excerpt excerpt, CatalogueListing listing) {
         long version = excerpt.summary().version();
         RemoteSize size = RemoteSize.ZERO.at(version, excerpt.segments());
         RemoteSize known = sizes.get(key);
@@ -53,10 +52,10 @@ public final class RemoteSizes {
         }
         if (!size.matches(excerpt.summary())) {
             sizes.remove(key);
-            return OptionalLong.empty();
+            return RemoteSize.UNKNOWN;
         }
         sizes.put(key, size);
-        return OptionalLong.of(size.bytes());
+        return size;
     }
 
     public boolean knows(PartitionKey key) {

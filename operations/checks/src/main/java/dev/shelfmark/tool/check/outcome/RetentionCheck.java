@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.check.outcome;
 
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.admin.Excerpt;
 import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
@@ -14,17 +15,20 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Finds partitions that keep more than their retention allows, or less than it promises. */
 public final class RetentionCheck {
 
     /** A partition's size in the remote storage, and that of the records that only the brokers have; -1 if unknown. */
-    public record Sizes(long remoteBytes, long waitingBytes) {}
+    public record Sizes(RemoteSize remote, long waitingBytes) {}
 
     /** An overdue partition that may only be waiting while its leader deletes a backlog. */
     private record Queued(int leader, Finding finding) {}
@@ -72,15 +76,17 @@ public final class RetentionCheck {
      */
     public PartitionOutcome.Retention observe(
             PartitionSnapshot snapshot, PartitionLog log, Sizes sizes, Backlog earlier, boolean isReported) {
-        RetentionProgress progress =
-                new RetentionProgress(oldestRows(snapshot.rows()), log, sizes.remoteBytes(), sizes.waitingBytes());
+        RetentionProgress progress = new RetentionProgress(
+                oldestRows(snapshot.rows()), log, sizes.remote().bytes(), sizes.waitingBytes());
         if (isLosingRecords(progress, deletions(snapshot, log))) {
             findings.add(loss(snapshot.place(), log, progress));
         }
-        RetentionProgress.Due due = progress.due(now).orElse(null);
+        RetentionProgress.Due due = progress.due(
+                        now, uncounted(snapshot, sizes.remote()), snapshot.unacknowledgedFrom())
+                .orElse(null);
         if (due == null) {
             return new PartitionOutcome.Retention(
-                    Backlog.NONE, Duration.ZERO, sizes.remoteBytes(), progress.oldestMs());
+                    Backlog.NONE, Duration.ZERO, sizes.remote().bytes(), progress.oldestMs());
         }
         Backlog backlog = earlier.seen(due.firstEnd(), due.lastEnd(), now);
         if (backlog.isMoving(now, options.stalledAfter)) {
@@ -93,7 +99,18 @@ public final class RetentionCheck {
         if (!isReported) {
             judge(overdue(snapshot.place(), log, due).withSince(since), log, due, backlog, overdueFor);
         }
-        return new PartitionOutcome.Retention(backlog, overdueFor, sizes.remoteBytes(), progress.oldestMs());
+        return new PartitionOutcome.Retention(
+                backlog, overdueFor, sizes.remote().bytes(), progress.oldestMs());
+    }
+
+    /** Returns the sizes of the finished segments that the plugin may hide from retention, by id. */
+    private static Map<UUID, Integer> uncounted(PartitionSnapshot snapshot, RemoteSize remote) {
+        Map<UUID, Integer> sizes = new HashMap<>(remote.secondCopies());
+        long unacknowledged = snapshot.unacknowledgedFrom();
+        snapshot.rows().in(SegmentState.COPY_SEGMENT_FINISHED).stream()
+                .filter(row -> row.startOffset() >= unacknowledged)
+                .forEach(row -> sizes.put(row.segmentId(), row.sizeInBytes()));
+        return sizes;
     }
 
     /**

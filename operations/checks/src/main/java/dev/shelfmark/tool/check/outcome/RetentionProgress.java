@@ -6,11 +6,15 @@ import dev.shelfmark.tool.support.cluster.RetentionLimits;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Compares what a partition keeps in the remote storage with what its retention promises. */
@@ -98,14 +102,25 @@ public final class RetentionProgress {
      * Returns the segments that should be gone; empty if there are none. Like Kafka, we stop at the first segment that
      * must stay, because timestamps may be out of order. Unlike Kafka, we look past a segment whose timestamp is later
      * than its own upload, and take that segment's age from its upload.
+     *
+     * <p>Where segments overlap, the leader may have chosen other ones than we have. A segment is therefore due only
+     * if it would be with any choice.
+     *
+     * @param hidden the sizes of the segments that retention may not count, by id
+     * @param hiddenFrom the start offset from which retention sees no segment
      */
-    public Optional<Due> due(Instant now) {
+    public Optional<Due> due(Instant now, Map<UUID, Integer> hidden, long hiddenFrom) {
         List<SegmentRecord> due = new ArrayList<>(leftovers);
         SegmentRecord blocker = null;
         long blockedSinceMs = Long.MAX_VALUE;
-        long bytes = retainedBytes - uncountedBytes;
+        long bytes = retainedBytes - uncountedBytes - retainedPartOf(hidden);
+        Queue<SegmentRecord> counted = new ArrayDeque<>(readable);
+        counted.removeIf(row -> hidden.containsKey(row.segmentId()));
         for (SegmentRecord row : readable) {
-            bytes -= row.sizeInBytes();
+            if (row.startOffset() >= hiddenFrom) {
+                break;
+            }
+            bytes -= removeUpTo(row.endOffset(), counted);
             if (blocker == null && limits.deletes(row, bytes, now)) {
                 due.add(row);
                 continue;
@@ -113,6 +128,9 @@ public final class RetentionProgress {
             boolean misdated = row.maxTimestampMs() > row.eventTimestampMs() + CLOCK_SKEW.toMillis();
             long ageMs = now.toEpochMilli() - (misdated ? row.eventTimestampMs() : row.maxTimestampMs());
             if (limits.ms() < 0 || (!misdated && ageMs < limits.ms())) {
+                // Retention may see this segment instead of the others that begin with the same retained record.
+                due.removeIf(other -> other.endOffset() >= log.start()
+                        && Math.max(other.startOffset(), log.start()) >= row.startOffset());
                 break;
             }
             blocker = blocker == null ? row : blocker;
@@ -126,6 +144,22 @@ public final class RetentionProgress {
             return Optional.of(new Due(due, blocker, Instant.ofEpochMilli(blockedSinceMs)));
         }
         return due.isEmpty() ? Optional.empty() : Optional.of(new Due(due, null, null));
+    }
+
+    private long retainedPartOf(Map<UUID, Integer> sizes) {
+        return sizes.values().stream().mapToLong(Integer::longValue).sum()
+                - leftovers.stream()
+                        .mapToLong(row -> sizes.getOrDefault(row.segmentId(), 0))
+                        .sum();
+    }
+
+    /** Removes the segments that start at or before an offset, and returns their size. */
+    private static long removeUpTo(long offset, Queue<SegmentRecord> byStartOffset) {
+        long bytes = 0;
+        while (!byStartOffset.isEmpty() && byStartOffset.element().startOffset() <= offset) {
+            bytes += byStartOffset.remove().sizeInBytes();
+        }
+        return bytes;
     }
 
     /**

@@ -72,7 +72,7 @@ public final class ExpiredRows {
     }
 
     /** A heartbeat counts however old it is, because a broker that refuses the catalogue writes no newer one. */
-    private static Optional<Integer> unprotectedBroker(ClusterStatus status) {
+    public static Optional<Integer> unprotectedBroker(ClusterStatus status) {
         if (status.whyHeartbeatsAreUnknown().isPresent()) {
             return Optional.empty();
         }

@@ -15,7 +15,6 @@ import dev.shelfmark.tool.check.rules.EndedTopics;
 import dev.shelfmark.tool.check.rules.RowRules;
 import dev.shelfmark.tool.check.rules.SegmentRules;
 import dev.shelfmark.tool.check.snapshot.CatalogueMode;
-import dev.shelfmark.tool.check.snapshot.PartitionRows;
 import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
 import dev.shelfmark.tool.check.snapshot.Sources;
 import dev.shelfmark.tool.check.snapshot.Topics;
@@ -122,10 +121,10 @@ public final class CheckRun {
     /**
      * Checks each partition.
      *
-     * @param checked receives each partition's result, with the rows that it is based on
+     * @param checked receives each partition's result, with the snapshot that it is based on
      * @param found receives the findings that are only known once all partitions have been checked
      */
-    CheckSummary run(BiConsumer<CheckedPartition, PartitionRows> checked, Consumer<List<Finding>> found) {
+    CheckSummary run(BiConsumer<CheckedPartition, PartitionSnapshot> checked, Consumer<List<Finding>> found) {
         forEachPartition(checked);
         unreadableSummaries(reportedAsDamaged).forEach(summary -> found.accept(List.of(summary)));
         if (outcomes != null) {
@@ -150,11 +149,11 @@ public final class CheckRun {
     }
 
     /** Checks each partition, and passes the result to the consumer. */
-    void forEachPartition(BiConsumer<CheckedPartition, PartitionRows> checked) {
+    void forEachPartition(BiConsumer<CheckedPartition, PartitionSnapshot> checked) {
         Map<PartitionKey, TieredOffsets> offsets = readTieredOffsets();
         reader.forEach(key -> whyOffsetsAreUnknown == null ? offsets.get(key) : TieredOffsets.UNKNOWN, first -> {
             Evaluation evaluation = evaluateUntilStable(first);
-            checked.accept(conclude(evaluation), evaluation.snapshot().rows());
+            checked.accept(conclude(evaluation), evaluation.snapshot());
         });
     }
 

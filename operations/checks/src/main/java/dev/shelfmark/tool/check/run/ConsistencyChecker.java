@@ -13,10 +13,11 @@ import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.outcome.Observations;
 import dev.shelfmark.tool.check.rules.ClusterRules;
+import dev.shelfmark.tool.check.rules.ExpiredRows;
 import dev.shelfmark.tool.check.rules.GapRules;
 import dev.shelfmark.tool.check.snapshot.CatalogueMode;
 import dev.shelfmark.tool.check.snapshot.CheckOptions;
-import dev.shelfmark.tool.check.snapshot.PartitionRows;
+import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
 import dev.shelfmark.tool.check.snapshot.Sources;
 import dev.shelfmark.tool.check.snapshot.Topics;
 import dev.shelfmark.tool.support.cli.ToolContext;
@@ -219,6 +220,12 @@ public final class ConsistencyChecker {
         return readStoredStatus().quarantines();
     }
 
+    /** Whether the brokers run the plugin, and none has reported a problem with its protection of retention. */
+    public boolean protectsRetention() {
+        return sources.hasDatabase()
+                && ExpiredRows.unprotectedBroker(topics.status()).isEmpty();
+    }
+
     public void requireReady() {
         ClusterState state = state();
         if (state != ClusterState.READY) {
@@ -299,7 +306,7 @@ public final class ConsistencyChecker {
 
     /** Passes the result for each partition of a scope to the consumer, even if the partition has no findings. */
     public void checkEach(CheckScope scope, Consumer<CheckedPartition> checked) {
-        new CheckRun(this, sources, scope, null).forEachPartition((partition, rows) -> checked.accept(partition));
+        new CheckRun(this, sources, scope, null).forEachPartition((partition, snapshot) -> checked.accept(partition));
         progress.end();
     }
 
@@ -315,7 +322,7 @@ public final class ConsistencyChecker {
     public CheckSummary checkTopic(
             Set<PartitionKey> keys,
             Set<PartitionKey> stoppedLeaders,
-            BiConsumer<CheckedPartition, PartitionRows> each,
+            BiConsumer<CheckedPartition, PartitionSnapshot> each,
             Consumer<List<Finding>> later) {
         later.accept(ClusterRules.ofTopicSettings(sources, topics));
         OutcomeCheck outcomes =
@@ -323,8 +330,8 @@ public final class ConsistencyChecker {
         CheckSummary summary = new CheckRun(
                         this, sources, new CheckScope(CatalogueMode.IN_USE, keys::contains, keys), outcomes)
                 .run(
-                        (partition, rows) ->
-                                each.accept(partition.withFindings(reportable(partition.findings())), rows),
+                        (partition, snapshot) ->
+                                each.accept(partition.withFindings(reportable(partition.findings())), snapshot),
                         reporting(later));
         progress.end();
         return summary;

@@ -8,6 +8,7 @@ import dev.shelfmark.tool.check.outcome.LogStartCheck;
 import dev.shelfmark.tool.check.outcome.Observations;
 import dev.shelfmark.tool.check.outcome.PartitionOutcome;
 import dev.shelfmark.tool.check.outcome.ReadCheck;
+import dev.shelfmark.tool.check.outcome.RemoteSize;
 import dev.shelfmark.tool.check.outcome.RetentionCheck;
 import dev.shelfmark.tool.check.outcome.UploadCheck;
 import dev.shelfmark.tool.check.snapshot.CheckOptions;
@@ -134,8 +135,8 @@ final class OutcomeCheck {
         if (log == null || log.start() < 0 || log.end() < 0 || log.localStart() < 0) {
             return all;
         }
-        long remoteBytes = remoteBytes(snapshot);
-        UploadProgress certain = progress.withoutExpired(expiredSince(earlier, remoteBytes));
+        RemoteSize remote = remoteSize(snapshot);
+        UploadProgress certain = progress.withoutExpired(expiredSince(earlier, remote.bytes()));
         observations.put(
                 snapshot.key(),
                 new PartitionOutcome(
@@ -145,7 +146,7 @@ final class OutcomeCheck {
                         retention.observe(
                                 snapshot,
                                 log,
-                                new RetentionCheck.Sizes(remoteBytes, progress.waitingBytes()),
+                                new RetentionCheck.Sizes(remote, progress.waitingBytes()),
                                 earlier.retention().backlog(),
                                 deletionIsStalled),
                         logStarts.observe(snapshot, log, earlier, mayMissObjects)));
@@ -160,14 +161,11 @@ final class OutcomeCheck {
         return remoteBytes < 0 ? 0 : Math.max(0, earlier.retention().remoteBytes() - remoteBytes);
     }
 
-    private long remoteBytes(PartitionSnapshot snapshot) {
+    private RemoteSize remoteSize(PartitionSnapshot snapshot) {
         PartitionRows rows = snapshot.rows();
         return rows.excerpt() == null
                 ? observations.sizes().ofAllRows(snapshot.key(), topics.version(snapshot.key()), rows.all())
-                : observations
-                        .sizes()
-                        .ofExcerpt(snapshot.key(), rows.excerpt(), listing)
-                        .orElse(-1);
+                : observations.sizes().ofExcerpt(snapshot.key(), rows.excerpt(), listing);
     }
 
     /** Sends the probes, and returns the findings that are known only once all partitions have been added. */

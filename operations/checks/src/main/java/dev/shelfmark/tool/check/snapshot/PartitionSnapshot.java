@@ -83,6 +83,20 @@ public record PartitionSnapshot(
         return new LogRange(start, log.leaderEpoch(), log.end());
     }
 
+    /**
+     * Returns the start of the first segment whose upload the leader has missed, or {@link Long#MAX_VALUE}. The plugin
+     * holds retention back from there on, until the leader has uploaded those records itself.
+     */
+    public long unacknowledgedFrom() {
+        long firstUntiered = tiered == null || tiered.latestTiered() < 0 ? Long.MAX_VALUE : tiered.end();
+        return rows.in(COPY_SEGMENT_FINISHED).stream()
+                .filter(row ->
+                        row.endOffset() >= firstUntiered && whyOutsideLog(row).isEmpty())
+                .mapToLong(SegmentRecord::startOffset)
+                .findFirst()
+                .orElse(Long.MAX_VALUE);
+    }
+
     public boolean isPaused() {
         return mode == CatalogueMode.PAUSED;
     }
