@@ -2,9 +2,11 @@ package dev.shelfmark.tool.migrate;
 
 import dev.shelfmark.catalogue.index.PartitionIndex;
 import dev.shelfmark.catalogue.rules.DeletionMark;
+import dev.shelfmark.catalogue.rules.SmallestCover;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.PartitionSummary;
+import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.ImportPosition;
@@ -25,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicIdPartition;
@@ -64,6 +67,9 @@ final class Rollback implements Switchover.Work {
      */
     private final Set<TopicIdPartition> uncompared = new HashSet<>();
 
+    /** For each topic with a {@code retention.bytes}, the most bytes of second copies that a partition has had. */
+    private final Map<String, Long> secondCopyBytes = new TreeMap<>();
+
     private boolean lifted;
     private Optional<String> hiddenOffsets = Optional.empty();
 
@@ -81,6 +87,7 @@ final class Rollback implements Switchover.Work {
         Verification verification = work.verification();
         work.exportAndCompare(verification);
         work.reportEarlyComparison(verification);
+        work.warnOfSecondCopies();
         return work;
     }
 
@@ -170,6 +177,7 @@ final class Rollback implements Switchover.Work {
             List<TopicIdPartition> changed =
                     verification.readEach(partitions.getOrDefault(target, List.of()), (partition, catalogue) -> {
                         boolean exists = topics.containsKey(partition.topicId());
+                        noteSecondCopies(topics.get(partition.topicId()), catalogue);
                         write(
                                 writer,
                                 target,
@@ -180,6 +188,26 @@ final class Rollback implements Switchover.Work {
             writer.flush();
         }));
         return uncompared.isEmpty();
+    }
+
+    private void noteSecondCopies(@Nullable TopicInfo topic, PartitionIndex catalogue) {
+        if (topic == null || topic.retentionBytes() < 0) {
+            return;
+        }
+        List<SegmentRecord> rows = Utils.toList(catalogue.list(Function.identity()));
+        long bytes = SmallestCover.OF_ROWS.secondCopies(rows.stream().filter(SegmentRecord::finished), 0).stream()
+                .mapToLong(SegmentRecord::sizeInBytes)
+                .sum();
+        if (bytes > 0) {
+            secondCopyBytes.merge(topic.name(), bytes, Math::max);
+        }
+    }
+
+    void warnOfSecondCopies() {
+        secondCopyBytes.forEach((topic, bytes) -> run.progress.warning("some records of " + topic
+                + " were uploaded twice. Without the plugin, both copies count, and Kafka deletes the oldest records"
+                + " too early. Before you remove the plugin, raise the topic's retention.bytes by " + bytes
+                + ", and leave it there until today's segments have expired"));
     }
 
     /**

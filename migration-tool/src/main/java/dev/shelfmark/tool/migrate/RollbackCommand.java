@@ -38,7 +38,8 @@ import picocli.CommandLine.Mixin;
         footer = {"", "Example:", "  shelfmark rollback --config owner.properties --bootstrap-server broker:9092"})
 public final class RollbackCommand extends ToolCommand {
     private static final String NEXT =
-            "brokers need the database until you remove the plugin's settings from their files, and restart them";
+            "brokers need the database until you remove the plugin's settings from their files, and restart them. Records"
+                    + " that were uploaded twice then count twice towards retention.bytes, so read docs/guides/migration.md#roll-back first";
 
     @Mixin
     private final MigrationOptions options = new MigrationOptions();
@@ -130,6 +131,7 @@ public final class RollbackCommand extends ToolCommand {
             switchover.confirm();
             progress().next(NEXT);
         } finally {
+            work.warnOfSecondCopies();
             // We do not refuse, because the way back must stay open.
             work.hiddenOffsets().ifPresent(danger -> {
                 progress().warning(danger);

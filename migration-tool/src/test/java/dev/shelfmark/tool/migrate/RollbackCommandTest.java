@@ -2,6 +2,7 @@ package dev.shelfmark.tool.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -85,6 +86,26 @@ class RollbackCommandTest extends MigratingCluster {
                 .asString()
                 .startsWith("warning: Kafka's own manager will not find");
         assertThat(now().state()).isEqualTo(ClusterState.BRIDGED);
+    }
+
+    @Test
+    void secondCopiesAreNamedInTheRehearsalAndAtTheEndIfTheirTopicHasALimit() {
+        for (String topic : List.of("limited", "unlimited")) {
+            AuditFixture rows = AuditFixture.of(shell.store(), topic, 0)
+                    .put(
+                            AuditFixture.finished(0, 0, 9),
+                            AuditFixture.finished(0, 10, 19),
+                            AuditFixture.finished(0, 10, 19));
+            String limit = "retention.bytes=" + (topic.equals("limited") ? 1 << 30 : -1);
+            shell.brokers.topics.put(KafkaMapping.uuid(rows.key().topicId()), MemoryBrokers.tiered(topic, limit));
+        }
+        String cure = "raise the topic's retention.bytes by " + (64 << 20) + ",";
+
+        assertThat(rollback("--prepare-only").exits(0).err()).containsOnlyOnce(cure);
+        assertThat(rollback().exits(0).err().lines())
+                .last()
+                .asString()
+                .contains("of limited were uploaded twice", cure);
     }
 
     @Test
