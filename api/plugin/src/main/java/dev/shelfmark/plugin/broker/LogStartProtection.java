@@ -40,7 +40,7 @@ public final class LogStartProtection {
     private static final String WHY =
             "no segment is finished, and Kafka would take the first of them for the start of the log";
     private static final String WHY_STRANDED =
-            "they have expired, and Kafka would start the log with them although the next records are gone";
+            "they begin with expired records, and Kafka would take the first of them for the start of the log";
     private static final Comparator<RemoteLogSegmentMetadata> BY_START =
             Comparator.comparingLong(RemoteLogSegmentMetadata::startOffset);
 
@@ -112,12 +112,12 @@ public final class LogStartProtection {
     }
 
     /**
-     * Returns the copy task's list of an epoch without the expired segments that have a hole behind them. Other callers
-     * get the whole list.
+     * Returns the copy task's list of an epoch without the second copies that have outlived their originals. Other
+     * callers get the whole list.
      *
-     * <p>Second copies are deleted two cycles after their originals. Suppose that offsets 0 to 39 have expired, that only a
-     * copy of 10 to 19 is left, and that a kill sets the log start offset back. Kafka would start the log at 10, where
-     * consumers get stuck. The leader epochs still start at 40, so we let Kafka go that far, but never further.
+     * <p>Suppose that offsets 0 to 39 have expired, that copies of 10 to 19 and of 35 to 44 are left, and that a kill sets
+     * the log start offset back. Kafka would start the log at the first copy, where consumers get stuck. The leader
+     * epochs still start at 40, so we let Kafka go there.
      */
     public Iterator<RemoteLogSegmentMetadata> withoutStranded(
             TopicIdPartition partition, Iterator<RemoteLogSegmentMetadata> segments) {
@@ -125,28 +125,39 @@ public final class LogStartProtection {
             return segments;
         }
         LogStart log = logStart(partition);
-        long firstRetained = log.lineage().firstOffset();
         Deque<RemoteLogSegmentMetadata> oldest = new ArrayDeque<>();
-        OffsetRanges finished = new OffsetRanges();
         do {
-            RemoteLogSegmentMetadata segment = segments.next();
-            oldest.add(segment);
-            if (segment.state() == COPY_SEGMENT_FINISHED) {
-                finished.add(segment.startOffset(), segment.endOffset());
-            }
-        } while (segments.hasNext() && oldest.getLast().endOffset() < firstRetained);
+            oldest.add(segments.next());
+        } while (oldest.getLast().startOffset() < log.lineage().firstOffset() && segments.hasNext());
+        Predicate<RemoteLogSegmentMetadata> isStranded = strandedAmong(oldest, log);
 
-        RemoteLogSegmentMetadata last = oldest.getLast();
-        long resumesAt = last.endOffset() < firstRetained ? log.localOffset() : last.startOffset();
-        Predicate<RemoteLogSegmentMetadata> isStranded = segment -> resumesAt <= firstRetained
-                && segment.endOffset() < firstRetained
-                && finished.firstMissingFrom(segment.startOffset()) < firstRetained;
         Iterator<RemoteLogSegmentMetadata> all = Stream.generate(
                         () -> oldest.isEmpty() && segments.hasNext() ? segments.next() : oldest.poll())
                 .takeWhile(Objects::nonNull)
                 .iterator();
         return new ShortenedList(partition, "the copy task's list", segment -> WHY_STRANDED, onShortened)
                 .filter(all, isStranded.negate());
+    }
+
+    /**
+     * The leader epochs also start late if somebody has removed their file, so the rows must confirm the expiry: the
+     * first retained record is there, but the expired segments that led up to it are not.
+     */
+    private static Predicate<RemoteLogSegmentMetadata> strandedAmong(
+            Deque<RemoteLogSegmentMetadata> oldest, LogStart log) {
+        long firstRetained = log.lineage().firstOffset();
+        long resumesAt = oldest.getLast().startOffset() == firstRetained
+                ? firstRetained
+                : oldest.stream()
+                        .filter(segment -> segment.endOffset() >= firstRetained)
+                        .mapToLong(RemoteLogSegmentMetadata::startOffset)
+                        .findFirst()
+                        .orElse(log.localOffset());
+        OffsetRanges expired = new OffsetRanges();
+        oldest.stream()
+                .filter(segment -> segment.state() == COPY_SEGMENT_FINISHED && segment.endOffset() < firstRetained)
+                .forEach(segment -> expired.add(segment.startOffset(), segment.endOffset()));
+        return segment -> resumesAt <= firstRetained && expired.firstMissingFrom(segment.startOffset()) < resumesAt;
     }
 
     private LogStart logStart(TopicIdPartition partition) {

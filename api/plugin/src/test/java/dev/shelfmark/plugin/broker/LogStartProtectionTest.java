@@ -68,6 +68,9 @@ final class LogStartProtectionTest {
     @CsvSource({
         "a copy before a hole, 12, 3 12 15, 12 15",
         "two holes, 12, 0 4 9 12, 9 12",
+        "a copy that straddles the start, 12, 11 12 15, 12 15",
+        "only the other replica's segments are left, 12, 5 8 11 12, 12",
+        "the start lies within a segment, 12, 0 8 11 14, 8 11 14",
         "no hole, 12, 3 6 9 12, 3 6 9 12",
         "the log continues on disk, 15, 3 6, ''",
         "retained records have no row, 12, 3 13, 3 13",
