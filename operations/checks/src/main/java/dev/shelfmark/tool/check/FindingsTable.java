@@ -199,7 +199,7 @@ public final class FindingsTable implements AutoCloseable {
         rows.close();
         counts.keySet().stream().map(FindingCause::kind).distinct().sorted().forEach(this::explain);
         if (!logStarts.isEmpty()) {
-            messages.line("To move the log start offsets past the records that are already gone, run:");
+            messages.line("To give up the offsets that the leaders cannot find, which cannot be undone, run:");
             logStarts.forEach(command -> messages.line("    " + command));
         }
         if (!resets.isEmpty()) {
@@ -208,7 +208,8 @@ public final class FindingsTable implements AutoCloseable {
             resets.forEach(command -> messages.line("    " + command));
             messages.line(
                     "To free all consumers at once, including new ones, you can instead give up the records before"
-                            + " the gap. That cannot be undone:");
+                            + " the gap. That cannot be undone, so first make sure that a consumer really fails at the gap,"
+                            + " and look for the missing records on the followers' disks, which this command cannot see:");
             deletions.forEach(command -> messages.line("    " + command));
         }
         warnings.forEach(warning -> messages.warning(warning));

@@ -74,6 +74,7 @@ final class RepairCommandTest extends TieredCluster {
         assertThat(repair(" --yes --retire others").exits(1).err())
                 .contains("1 x MISSING_OBJECT", "--retire orders")
                 .contains("kafka-consumer-groups.sh", "--topic orders:7 --reset-offsets --to-offset 200")
+                .containsIgnoringWhitespaces("look for the missing records on the followers' disks")
                 .contains("kafka-delete-records.sh", "{\"topic\":\"orders\",\"partition\":7,\"offset\":200}");
         repair(" --retire orders").exits(1);
         repair(" --retire orders --dry-run").exits(1);
