@@ -5,20 +5,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.support.kafka.PartitionLog;
+import dev.shelfmark.tool.support.kafka.ReadProbe;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Another broker has deleted the first segments, and the leader's log still starts at 0. */
+@Execution(ExecutionMode.CONCURRENT) // Most tests spend their time in the pause of a single check.
 final class DeletedStartTest extends WatchedTopic {
 
     private static final String FINDING = "UNREADABLE_TOPIC orders";
@@ -32,6 +39,19 @@ final class DeletedStartTest extends WatchedTopic {
         partition.tier(10);
         partition.delete(0);
         partition.delete(1);
+        shell.brokers.firstOffsetInASegment = 200;
+    }
+
+    private String checkWithBucket() {
+        return "check --bucket " + bucket + " --prefix prod";
+    }
+
+    private static void assertUnreadableWithoutCommand(Shell.Result check, String advice) {
+        assertThat(check.exits(1).values("kind")).contains("UNREADABLE_TOPIC");
+        assertThat(check.values("command").get(check.values("kind").indexOf("UNREADABLE_TOPIC")))
+                .isEmpty();
+        assertThat(advisedOffsets(check)).isEmpty();
+        assertThat(check.err()).containsIgnoringWhitespaces(advice);
     }
 
     /** Returns the offsets in the delete-records commands that a check has printed. */
@@ -53,7 +73,7 @@ final class DeletedStartTest extends WatchedTopic {
         rounds(1);
         assertThat(findings()).containsExactly(FINDING);
         assertThat(gauge("topic_readable", TOPIC)).contains(0.0);
-        assertThat(log()).contains("offsets 0 to 199", "kafka-delete-records.sh");
+        assertThat(log()).contains("offsets 0 to 199", "shelfmark check --probe");
 
         partition.startAt(200);
         rounds(1);
@@ -65,11 +85,99 @@ final class DeletedStartTest extends WatchedTopic {
     void aCheckAdvisesTheFirstOffsetThatCanBeRead() {
         deleteTwoOfTenSegments();
         partition.report(partition.segments.get(2), DELETE_SEGMENT_STARTED);
+        shell.brokers.firstOffsetInASegment = 300;
 
-        Shell.Result check = once(Manager.KAFKA, "check --no-probe" + JSON).exits(1);
+        Shell.Result check = once(Manager.KAFKA, "check" + JSON).exits(1);
 
         assertThat(check.values("kind")).containsExactly("UNREADABLE_TOPIC");
         assertThat(advisedOffsets(check)).containsExactly(300L);
+    }
+
+    /** The metadata is that of a staging copy, for example, whose retention is shorter. */
+    @Test
+    void offsetsThatTheLeaderCanReadAreKeptEvenIfTheMetadataAndTheBucketLackThem() {
+        deleteTwoOfTenSegments();
+        partition.segments.stream().skip(2).forEach(this::upload);
+        shell.brokers.firstOffsetInASegment = 199;
+
+        Shell.Result check = once(Manager.KAFKA, checkWithBucket() + JSON).exits(1);
+
+        assertThat(check.values("kind")).containsExactly("NOT_EXAMINED");
+        assertThat(check.values("command")).containsExactly("");
+        assertThat(check.out()).contains("broker 3 has just read offset 199");
+    }
+
+    @Test
+    void beforeKafka4TheCommandNeedsTheProbeOption() {
+        deleteTwoOfTenSegments();
+        partition.segments.stream().skip(2).forEach(this::upload);
+        shell.brokers.kafka4 = false;
+
+        assertUnreadableWithoutCommand(once(Manager.KAFKA, checkWithBucket() + JSON), "shelfmark check --probe");
+        assertThat(shell.brokers.probes).isEmpty();
+
+        assertThat(advisedOffsets(once(Manager.KAFKA, checkWithBucket() + " --probe")))
+                .containsExactly(200L);
+    }
+
+    @Test
+    void aProbeThatHangsConfirmsNothingAndIsNotRepeated() {
+        deleteTwoOfTenSegments();
+        shell.brokers.probeResults = any -> ReadProbe.Result.TIMED_OUT;
+
+        Shell.Result check = once(Manager.KAFKA, "check" + JSON);
+
+        assertUnreadableWithoutCommand(check, "The leader has not confirmed");
+        assertThat(check.values("kind")).contains("READ_TIMEOUT");
+        assertThat(shell.brokers.probes).hasSize(1);
+    }
+
+    @Test
+    void aProbeThatFindsNoRecordCountsOnlyTogetherWithTheBucket() {
+        deleteTwoOfTenSegments();
+        partition.segments.stream().skip(2).forEach(this::upload);
+        shell.brokers.probeResults = any -> ReadProbe.Result.NOT_FOUND;
+
+        assertUnreadableWithoutCommand(once(Manager.KAFKA, "check" + JSON), "The leader has not confirmed");
+        assertThat(advisedOffsets(once(Manager.KAFKA, checkWithBucket()))).containsExactly(200L);
+    }
+
+    @Test
+    void undeletedObjectsAreKept() {
+        deleteTwoOfTenSegments();
+        partition.segments.stream().skip(1).forEach(this::upload);
+
+        assertUnreadableWithoutCommand(once(Manager.SHELFMARK, checkWithBucket() + JSON), "The bucket may still have");
+    }
+
+    @Test
+    void aBucketThatSeemsWrongProvesNothing() {
+        deleteTwoOfTenSegments();
+
+        assertUnreadableWithoutCommand(once(Manager.KAFKA, checkWithBucket() + JSON), "The bucket may still have");
+    }
+
+    @Test
+    void aDeletionOfSomeOffsetsProvesNothingAboutTheOthers() {
+        partition.tierWithoutRow();
+        partition.tier(3);
+        partition.delete(0);
+        shell.brokers.firstOffsetInASegment = 200;
+
+        assertUnreadableWithoutCommand(once(Manager.KAFKA, "check" + JSON), "The bucket may still have");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, UNREADABLE_TOPIC", "3, NOT_EXAMINED"})
+    void aLeaderThatMissesARequestIsStillReported(int missedRequest, String kind) {
+        deleteTwoOfTenSegments();
+        PartitionLog log = Objects.requireNonNull(shell.brokers.logs.get(partition.id));
+        PartitionLog silent = new PartitionLog(log.partition(), log.topic(), log.leader(), -1, -1, -1, -1, -1, -1);
+        AtomicInteger requests = new AtomicInteger();
+        shell.brokers.onLogs =
+                () -> shell.brokers.logs.put(partition.id, requests.incrementAndGet() == missedRequest ? silent : log);
+
+        assertThat(once(Manager.KAFKA, "check" + JSON).exits(1).values("kind")).containsExactly(kind);
     }
 
     @Test
@@ -113,7 +221,8 @@ final class DeletedStartTest extends WatchedTopic {
         partition.tierWithoutRow();
         partition.tier(2);
         partition.segments.forEach(this::upload);
-        String withBucket = "check --bucket " + bucket + " --prefix prod";
+        shell.brokers.firstOffsetInASegment = 100;
+        String withBucket = checkWithBucket();
 
         Shell.Result unproven = once(Manager.KAFKA, "check" + JSON);
         assertThat(unproven.values("kind")).containsExactly("UNREADABLE_TOPIC");

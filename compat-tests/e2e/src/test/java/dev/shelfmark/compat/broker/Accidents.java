@@ -2,6 +2,7 @@ package dev.shelfmark.compat.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.compat.broker.Accident.Reach;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.remote.FileSystemRemoteStorageManager;
@@ -543,20 +544,25 @@ final class Accidents {
             throws IOException {
         String segment = segment(topic, index);
         TopicIdPartition partition = new TopicIdPartition(topic.id(), topic.partition(0));
-        Uuid id = Uuid.fromString(segment.substring(segment.indexOf('-') + 1));
         if (catalogue != null) {
-            catalogue.write(
-                    topic.cluster().clusterId(),
-                    partition,
-                    List.of(
-                            Events.updated(KafkaMapping.uuid(id), SegmentState.DELETE_SEGMENT_STARTED),
-                            Events.updated(KafkaMapping.uuid(id), SegmentState.DELETE_SEGMENT_FINISHED)));
+            catalogue.write(topic.cluster().clusterId(), partition, deletionOf(segment));
         } else {
-            reportDeletionToKafka(topic, new RemoteLogSegmentId(partition, id));
+            reportDeletionToKafka(topic, new RemoteLogSegmentId(partition, segmentIdIn(segment)));
         }
         for (String suffix : List.of(".log", ".indexes", ".rsm-manifest")) {
             Files.delete(objectsOf(topic).resolve(segment + suffix));
         }
+    }
+
+    static List<MetadataEvent> deletionOf(String segment) {
+        var id = KafkaMapping.uuid(segmentIdIn(segment));
+        return List.of(
+                Events.updated(id, SegmentState.DELETE_SEGMENT_STARTED),
+                Events.updated(id, SegmentState.DELETE_SEGMENT_FINISHED));
+    }
+
+    private static Uuid segmentIdIn(String segment) {
+        return Uuid.fromString(segment.substring(segment.indexOf('-') + 1));
     }
 
     private static void reportDeletionToKafka(TieredTopic topic, RemoteLogSegmentId segment) {

@@ -137,11 +137,13 @@ final class ExpiredRowsBrokerTest {
             broker.storage().release(StoragePoint.BEFORE_DELETE);
             log.awaitKeptRows();
 
-            assertThat(log.check()).contains("1 x UNREADABLE_TOPIC", "\"offset\":" + start + "}");
+            assertThat(log.check())
+                    .containsIgnoringWhitespaces("1 x UNREADABLE_TOPIC", "run 'shelfmark check --probe'");
             assertThat(log.topic.offsets(0).start()).isEqualTo(checkpointed).isLessThan(start);
             assertThat(log.seekToTimeZero()).isEqualTo(log.topic.offsets(0).localStart());
             assertThat(log.checkWithProbe())
                     .containsIgnoringWhitespaces(
+                            "\"offset\":" + start + "}",
                             "the log start offset may be too low",
                             "move or restart the partition's leader",
                             "docs/guides/recovery.md#a-backup-brings-back-deleted-rows");

@@ -9,14 +9,17 @@ import dev.shelfmark.compat.harness.SkippedBackEnds;
 import dev.shelfmark.servers.ChildProcess;
 import dev.shelfmark.servers.Ports;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.common.TopicIdPartition;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -66,14 +69,42 @@ final class WrongLogStartBrokerTest {
                 topic.await(0, "known as tiered", now -> now.latestTiered() >= 0);
                 owner.apply("migrate --yes --deadline 2m").exits(0);
 
+                checkAStagingCopy(catalogue, topic, version.startsWith("4."));
                 strandConsumers(catalogue, topic, ledger);
                 owner.apply("repair --yes").exits(0);
                 owner.apply("clean --plan " + cluster.directory().resolve("plan"))
                         .exits(0);
                 assertThat(owner.apply("rollback --yes").exits(1).output()).contains("--accept-missing-offsets");
-                followAdvice(() -> owner.apply("check"), topic, ledger);
+                followAdvice(() -> owner.apply("check --probe"), topic, ledger);
                 owner.apply("rollback --yes --deadline 2m").exits(0);
             }
+        }
+    }
+
+    /** A copy of the catalogue has expired a segment that the brokers still serve. */
+    private static void checkAStagingCopy(JdbcCatalogue catalogue, TieredTopic topic, boolean probesByDefault)
+            throws IOException {
+        TestCluster cluster = topic.cluster();
+        RecoveryBrokerTest.copy(catalogue.server(), JdbcCatalogue.DATABASE, "staging");
+        Map<String, String> staging = catalogue.ownerSettings("staging");
+        TopicIdPartition partition = new TopicIdPartition(topic.id(), topic.partition(0));
+        catalogue.write(staging, cluster.clusterId(), partition, Accidents.deletionOf(Accidents.segment(topic, 0)));
+        Path config = ShelfmarkCommand.in(cluster.directory().resolve("staging"), staging, "")
+                .directory()
+                .resolve(ShelfmarkCommand.CONFIG);
+        String check = "check --output json --config " + config + " --bootstrap-server " + cluster.bootstrapServers();
+
+        for (String options : List.of("", " --bucket " + cluster.remoteTier().toAbsolutePath(), " --probe")) {
+            String output = ShelfmarkCommand.inProcess(Clock.systemUTC(), (check + options).split(" "))
+                    .exits(1)
+                    .output();
+            System.err.println("$ " + check + options + "\n" + output);
+            boolean probes = probesByDefault || options.equals(" --probe");
+            assertThat(output)
+                    .containsIgnoringWhitespaces(
+                            probes
+                                    ? "has just read offset " + topic.offsets(0).start()
+                                    : "run 'shelfmark check --probe'");
         }
     }
 
@@ -151,6 +182,7 @@ final class WrongLogStartBrokerTest {
     }
 
     private static ShelfmarkCommand.Result check(TestCluster cluster) {
-        return ShelfmarkCommand.inProcess(Clock.systemUTC(), "check", "--bootstrap-server", cluster.bootstrapServers());
+        return ShelfmarkCommand.inProcess(
+                Clock.systemUTC(), "check", "--probe", "--bootstrap-server", cluster.bootstrapServers());
     }
 }

@@ -81,7 +81,7 @@ final class QuickCheckTest {
 
     private Result bothFind(FindingCause cause) {
         Result quick = check("--quick").exits(1);
-        assertThat(quick.out()).isEqualTo(check().exits(1).out());
+        assertThat(quick.out()).isEqualTo(check("--no-probe").exits(1).out());
         assertThat(quick.out().lines()).anyMatch(line -> line.startsWith(cause.kind() + ","));
         return quick;
     }

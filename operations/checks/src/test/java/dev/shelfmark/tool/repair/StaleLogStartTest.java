@@ -99,6 +99,7 @@ final class StaleLogStartTest extends TieredCluster {
         whole(segment(20, 29));
         delete(first);
         latestTiered(29);
+        shell.brokers.firstOffsetInASegment = 20;
 
         repair(" --yes").exits(0);
         assertThat(state()).isEqualTo(ClusterState.READY);

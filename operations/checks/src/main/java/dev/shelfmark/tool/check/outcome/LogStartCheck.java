@@ -15,6 +15,7 @@ import dev.shelfmark.tool.check.snapshot.SegmentCoverage;
 import dev.shelfmark.tool.support.cluster.Expiry;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
+import dev.shelfmark.tool.support.kafka.ReadProbe;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -31,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A healthy partition looks the same for a moment after a crash, and if retention runs while we read. The monitor
  * therefore waits until the state has lasted, and a single run asks the leader again after a pause.
+ *
+ * <p>The cure is delete-records, which cannot be undone. The metadata and the bucket might be those of a staging copy
+ * with the same ids, so we print that command only after a probe has shown that the leader itself skips the offsets.
  */
 public final class LogStartCheck {
 
@@ -39,14 +43,36 @@ public final class LogStartCheck {
     /** By default, Kafka's tasks run twice in this time, and either may correct the log start offset. */
     private static final Duration GRACE = Duration.ofMinutes(1);
 
-    private static final String ADVICE = "If 'shelfmark check' prints a kafka-delete-records.sh command for the"
-            + " partition, run it, because it frees the consumers and costs no records. Otherwise, the bucket may still"
-            + " have the records, so run 'shelfmark check' with --bucket and without --inventory, and resolve the"
-            + " partition's other findings first.";
+    private static final String GUIDE = " (docs/guides/troubleshooting.md#consumers-are-stuck-at-the-start).";
+    private static final String ASK_LEADER = "The leader has not confirmed that these offsets are missing. Resolve any"
+            + " failures to read, and run 'shelfmark check --probe' with --bucket" + GUIDE;
+    private static final String SEARCH_BUCKET = "The bucket may still have the records, so run 'shelfmark check' with"
+            + " --bucket and without --inventory, and resolve the other findings first" + GUIDE;
+    private static final String GIVE_UP = "The leader finds no record at these offsets either. Unless you can restore"
+            + " the records, free the consumers with the kafka-delete-records.sh command that 'shelfmark check' prints.";
+    private static final String NO_BUCKET =
+            " The bucket was not searched, so first run 'shelfmark check' with --bucket.";
+
+    /** What shows that the objects are gone. A lack of rows does not, because the rows may merely be lost. */
+    private enum Evidence {
+        NONE,
+        REPORTED_AS_DELETED,
+        NOT_IN_BUCKET
+    }
+
+    private record Suspect(Finding finding, PartitionLog log, Evidence evidence) {
+        boolean hasLeaderAnswered() {
+            return log.start() >= 0;
+        }
+
+        boolean hasStartMoved() {
+            return hasLeaderAnswered() && !Objects.equals(log.start(), finding.startOffset());
+        }
+    }
 
     private final @Nullable Brokers brokers;
     private final boolean isSingleRun;
-    private final Map<TopicIdPartition, Finding> suspects = new LinkedHashMap<>();
+    private final Map<TopicIdPartition, Suspect> suspects = new LinkedHashMap<>();
     private final List<String> justStarted = new ArrayList<>();
 
     public LogStartCheck(@Nullable Brokers brokers, boolean isSingleRun) {
@@ -72,8 +98,9 @@ public final class LogStartCheck {
         if (isSingleRun && willCorrectItself(snapshot, log)) {
             justStarted.add(snapshot.partition().topicPartition().toString());
         } else if (isSingleRun || deletedStart.hasWaited(GRACE, snapshot.now())) {
-            suspects.put(
-                    snapshot.partition(), finding(snapshot, log.leader(), start, firstRetained - 1, mayMissObjects));
+            Finding finding = finding(snapshot, log.leader(), start, firstRetained - 1);
+            Evidence evidence = mayMissObjects ? Evidence.NONE : evidence(snapshot, finding);
+            suspects.put(snapshot.partition(), new Suspect(finding, log, evidence));
         }
         return deletedStart;
     }
@@ -84,36 +111,75 @@ public final class LogStartCheck {
                 && Objects.requireNonNull(snapshot.tiered()).latestTiered() < 0;
     }
 
-    private static Finding finding(
-            PartitionSnapshot snapshot, int leader, long first, long last, boolean mayMissObjects) {
+    private static Finding finding(PartitionSnapshot snapshot, int leader, long first, long last) {
         String detail = "broker " + leader + " still starts the log with the expired offsets " + first + " to " + last
-                + ", which are in no segment, so consumers from the beginning get no records";
-        Finding finding = Finding.of(FindingCause.DELETED_LOG_START, snapshot.place(), detail)
-                .withOffsets(first, last, null)
-                .withAdvice(ADVICE);
-        // Rows may merely be lost, so the brokers' own reports or the bucket must show that the records are gone.
-        SegmentCoverage readable = new SegmentCoverage(snapshot.rows().in(COPY_SEGMENT_FINISHED), List.of());
-        boolean areGone = haveBrokersDeleted(snapshot, first, last)
-                || (!mayMissObjects && GapRules.isProvedLost(snapshot, readable, finding));
-        return areGone ? finding.withAction(new Finding.MoveLogStart()) : finding;
+                + ", which are in no known segment, so consumers from the beginning probably get no records";
+        return Finding.of(FindingCause.DELETED_LOG_START, snapshot.place(), detail)
+                .withOffsets(first, last, null);
     }
 
-    private static boolean haveBrokersDeleted(PartitionSnapshot snapshot, long first, long last) {
+    /** The bucket overrules the brokers' reports, because somebody may have undeleted the objects since. */
+    private static Evidence evidence(PartitionSnapshot snapshot, Finding finding) {
+        if (snapshot.objects() == null) {
+            return haveBrokersDeleted(snapshot, finding) ? Evidence.REPORTED_AS_DELETED : Evidence.NONE;
+        }
+        SegmentCoverage readable = new SegmentCoverage(snapshot.rows().in(COPY_SEGMENT_FINISHED), List.of());
+        return GapRules.isProvedLost(snapshot, readable, finding) ? Evidence.NOT_IN_BUCKET : Evidence.NONE;
+    }
+
+    private static boolean haveBrokersDeleted(PartitionSnapshot snapshot, Finding finding) {
         RangeSet<Long> deleted = TreeRangeSet.create();
         snapshot.rows().all().stream()
                 .filter(Expiry::isDeletedByBroker)
                 .forEach(row -> deleted.add(Range.closedOpen(row.startOffset(), row.endOffset() + 1)));
-        return deleted.encloses(Range.closed(first, last));
+        return deleted.encloses(GapRules.offsetsOf(finding));
     }
 
-    /** Returns the findings that the leaders confirm. Call this after all partitions have been observed. */
-    public List<Finding> finish() {
+    /**
+     * Returns the findings. Call this after all partitions have been observed.
+     *
+     * @param reads null if probes are off
+     */
+    public List<Finding> finish(@Nullable ReadCheck reads) {
         dropMovedStarts();
         if (isSingleRun && !suspects.isEmpty()) {
             Backoff.sleep(PAUSE);
             dropMovedStarts();
         }
-        return List.copyOf(suspects.values());
+        return suspects.values().stream()
+                .map(suspect -> conclude(suspect, reads))
+                .toList();
+    }
+
+    private Finding conclude(Suspect suspect, @Nullable ReadCheck reads) {
+        Finding finding = suspect.finding();
+        if (isSingleRun && !suspect.hasLeaderAnswered()) {
+            String detail =
+                    "cannot tell whether the log still starts with expired offsets, because its leader has stopped answering";
+            return Finding.of(FindingCause.NOT_EXAMINED, finding.place(), detail);
+        }
+        if (reads == null) {
+            return finding.withAdvice(ASK_LEADER);
+        }
+        ReadProbe probe = reads.probe(suspect.log());
+        boolean hasRead = probe.result() == ReadProbe.Result.READ;
+        if (hasRead && probe.offset() <= Objects.requireNonNull(finding.endOffset())) {
+            String detail = "broker " + probe.leader() + " has just read offset " + probe.offset()
+                    + ", which is in no known segment, so the broker seems to use other metadata than this command";
+            return Finding.of(FindingCause.NOT_EXAMINED, finding.place(), detail)
+                    .withAdvice(
+                            "Make sure that the catalogue belongs to these brokers, and not to a copy of their cluster.");
+        }
+        // A probe also finds nothing if the records lack timestamps, so that result counts only with the bucket's.
+        boolean foundNothing = probe.result() == ReadProbe.Result.NOT_FOUND;
+        Finding withCommand = finding.withAction(new Finding.MoveLogStart());
+        return switch (suspect.evidence()) {
+            case NONE -> finding.withAdvice(SEARCH_BUCKET);
+            case REPORTED_AS_DELETED ->
+                hasRead ? withCommand.withAdvice(GIVE_UP + NO_BUCKET) : finding.withAdvice(ASK_LEADER);
+            case NOT_IN_BUCKET ->
+                hasRead || foundNothing ? withCommand.withAdvice(GIVE_UP) : finding.withAdvice(ASK_LEADER);
+        };
     }
 
     /** Returns the partitions that a single run has not reported, because their leaders may yet correct themselves. */
@@ -129,10 +195,9 @@ public final class LogStartCheck {
                 .map(TopicIdPartition::topic)
                 .distinct()
                 .toList());
-        suspects.entrySet().removeIf(suspect -> {
-            PartitionLog log = logs.get(suspect.getKey());
-            return log == null
-                    || !Objects.equals(log.start(), suspect.getValue().startOffset());
-        });
+        suspects.keySet().retainAll(logs.keySet());
+        suspects.replaceAll(
+                (id, old) -> new Suspect(old.finding(), Objects.requireNonNull(logs.get(id)), old.evidence()));
+        suspects.values().removeIf(Suspect::hasStartMoved);
     }
 }

@@ -63,7 +63,7 @@ public final class ReadCheck {
             }
             List<Candidate> failed = new ArrayList<>();
             for (Candidate candidate : open) {
-                ReadProbe probe = probe(candidate);
+                ReadProbe probe = probe(candidate.log());
                 results.put(candidate, probe);
                 if (probe.isError()) {
                     failed.add(candidate);
@@ -100,9 +100,10 @@ public final class ReadCheck {
         return chosen;
     }
 
-    private ReadProbe probe(Candidate candidate) {
+    /** Asks for the first record, unless an earlier probe may still occupy the leader. */
+    ReadProbe probe(PartitionLog log) {
         beforeEachProbe.run();
-        ReadProbe probe = brokers.probe(candidate.log().partition(), ReadProbe.FIRST, spared);
+        ReadProbe probe = brokers.probe(log.partition(), ReadProbe.FIRST, spared);
         if (probe.mayOccupyLeader()) {
             spared.add(probe.leader());
         }

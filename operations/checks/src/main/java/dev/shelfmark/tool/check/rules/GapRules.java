@@ -63,7 +63,7 @@ public final class GapRules {
                 .toList();
     }
 
-    private static Range<Long> offsetsOf(Finding finding) {
+    public static Range<Long> offsetsOf(Finding finding) {
         return Range.closedOpen(
                 Objects.requireNonNull(finding.startOffset()), Objects.requireNonNull(finding.endOffset()) + 1);
     }

@@ -172,14 +172,15 @@ final class OutcomeCheck {
     List<Finding> finish() {
         List<Finding> findings = new ArrayList<>(uploads.finish());
         findings.addAll(retention.finish());
-        findings.addAll(logStarts.finish());
+        // The topics' probes go first, because they report a leader that hangs, and such a leader is asked only once.
+        if (reads != null) {
+            findings.addAll(reads.finish(notes));
+        }
+        findings.addAll(logStarts.finish(reads));
         if (observations.isSingleRun()) {
             noteUnknownWait("closed segments are waiting for their upload", uploads.waitingForUnknownTime());
             noteUnknownWait("segments are due for deletion", retention.dueForUnknownTime());
             noteUnknownWait("a new leader's log starts with expired offsets", logStarts.justStarted());
-        }
-        if (reads != null) {
-            findings.addAll(reads.finish(notes));
         }
         return findings;
     }

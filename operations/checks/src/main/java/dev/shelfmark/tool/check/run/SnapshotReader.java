@@ -274,8 +274,9 @@ final class SnapshotReader {
 
     /** Whether the bucket may have objects that its listing lacks. An inventory always lacks the newest ones. */
     boolean mayMissObjects() {
-        return index != null
-                && (index.bucket().hasInventory() || whyListingIsIncomplete().isPresent());
+        return index == null
+                ? checker.whyBucketIsUnlisted().isPresent()
+                : index.bucket().hasInventory() || whyListingIsIncomplete().isPresent();
     }
 
     /** Asks the leader again where the log begins and ends, and for its size if retention depends on that. */

@@ -353,6 +353,9 @@ public final class MemoryBrokers implements Brokers {
     /** The offsets at which probes fail. A record's offset is its place among the {@link #timestamps}. */
     public LongPredicate lostOffsets = offset -> false;
 
+    /** Probes skip the offsets before this one, as a leader does if it knows no segment for them. */
+    public long firstOffsetInASegment;
+
     /** The probes that have reached the remote storage. */
     public final List<ReadProbe> probes = new CopyOnWriteArrayList<>();
 
@@ -371,7 +374,9 @@ public final class MemoryBrokers implements Brokers {
             return ReadProbe.of(partition, sinceMs, log == null ? -1 : log.leader(), ReadProbe.Result.NOTHING_TO_READ);
         }
         NavigableSet<Long> dates = timestamps.getOrDefault(partition, new TreeSet<>());
-        long offset = Math.max(log.start(), dates.headSet(sinceMs).size());
+        long offset = Math.max(
+                Math.max(log.start(), firstOffsetInASegment),
+                dates.headSet(sinceMs).size());
         if (offset >= log.localStart()) {
             return ReadProbe.of(partition, sinceMs, log.leader(), ReadProbe.Result.NOT_FOUND);
         }
