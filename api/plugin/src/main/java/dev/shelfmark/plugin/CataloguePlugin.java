@@ -155,7 +155,12 @@ public final class CataloguePlugin {
                 new RetentionCycles(clusterId, localLogs, config.protectsRetention(), metrics::listShortened);
         Announcements announcements = new Announcements(clusterId, failover, catalogue, reads, deletions, metrics);
         LogStartProtection logStart = new LogStartProtection(clusterId, localLogs, metrics::listShortened);
-        this.contact = new ControllerContact(clusterId, brokerId, ticker);
+        this.contact = new ControllerContact(
+                clusterId,
+                config.protectsRetention() && environment.hasJmx(),
+                () -> environment.controllerMetrics(brokerId),
+                metrics::recordRejection,
+                ticker);
         this.contactThread = environment.scheduler(brokerId, "controller-contact");
         this.calls = new BrokerCalls(bridge, reads, announcements, deletions, retention, logStart, contact);
 
@@ -171,6 +176,7 @@ public final class CataloguePlugin {
         safeguards.watch(Safeguard.THREAD_NAMES, retention::unknownThreadNote);
         safeguards.watch(Safeguard.RETENTION, retention::problemNote);
         safeguards.watch(Safeguard.RETENTION_PROTECTION, retention::disabledNote);
+        safeguards.watch(Safeguard.CONTROLLER_CONTACT, contact::limitationNote);
     }
 
     /** Lets the journal's replay use the gate, which is built later. No replay runs before the first poll. */
@@ -209,9 +215,7 @@ public final class CataloguePlugin {
         // answered sooner.
         Future<?> unused = background.schedule(this::publishMetrics, METRICS_AFTER_MS, TimeUnit.MILLISECONDS);
         new Purges(config, store, gate, background, environment.ticker()).start();
-        if (config.protectsRetention() && environment.hasJmx()) {
-            contact.watchOn(contactThread);
-        }
+        contact.watchOn(contactThread);
         LOG.info(
                 "Shelfmark {}: catalogue of cluster {} in store '{}' for broker {}",
                 ClusterWatch.VERSION,

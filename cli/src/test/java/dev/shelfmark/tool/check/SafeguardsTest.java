@@ -169,7 +169,7 @@ final class SafeguardsTest extends TieredCluster {
             case JOURNAL, CHECKPOINT -> FindingCause.UNPROTECTED_BROKER;
             case LOG_COMPARISON, THREAD_NAMES, RETENTION, DURABLE_COMMITS, STATEMENT_TIMEOUT, UNKNOWN ->
                 FindingCause.DEGRADED_BROKER;
-            case PERSISTENT_STATE, TESTED_KAFKA, LEAST_PRIVILEGE, RETENTION_PROTECTION -> null;
+            case PERSISTENT_STATE, TESTED_KAFKA, LEAST_PRIVILEGE, RETENTION_PROTECTION, CONTROLLER_CONTACT -> null;
         };
         return new Row(
                 safeguard.name(),

@@ -4,11 +4,13 @@ import dev.shelfmark.kafka.KafkaExceptions;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.retry.Ticker;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,7 +21,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>By default, a controller writes a metadata record twice a second even when it is idle, so the broker waits while no
  * records arrive. However, a controller without idle records also falls silent after a burst of changes. While heartbeats
- * are answered, the broker therefore waits only for as long as records had been arriving. Thread-safe.
+ * are answered, the broker therefore waits only for as long as records had been arriving.
+ *
+ * <p>A broker can lead a second after it has started, which is too soon to know its controller's habits. Kafka's first task
+ * therefore turns the rule on as if records had been arriving for 30 s. Thread-safe.
  */
 public final class ControllerContact {
 
@@ -40,7 +45,6 @@ public final class ControllerContact {
     private static final int CHANGES_TO_RESUME = 10;
 
     private enum State {
-        STARTING,
         CANNOT_TELL,
         IN_TOUCH,
         ALL_WAIT,
@@ -48,36 +52,53 @@ public final class ControllerContact {
     }
 
     private final String clusterId;
-    private final int brokerId;
+    private final boolean isEnabled;
+    private final Supplier<ControllerMetrics> metrics;
+    private final Consumer<String> onRefusal;
     private final Ticker ticker;
 
-    private State state = State.STARTING;
-    private ControllerMetrics last = new ControllerMetrics(OptionalLong.empty(), OptionalLong.empty());
+    private State state = State.CANNOT_TELL;
+    private ControllerMetrics last = new ControllerMetrics(OptionalLong.empty(), OptionalLong.empty(), false);
     private Deadline nextRecordDue;
     private Deadline nextAnswerDue;
     private Deadline endOfUploadWait;
     private long changesSinceSilence;
 
-    /** Counts from the first retention cycle, because a broker applies no records while it recovers its logs. */
-    private @Nullable Deadline endOfStart;
+    /** Before Kafka's first task, a silence is normal, because a broker applies no records while it recovers its logs. */
+    private boolean hasSeenTask;
 
     /** For how many more samples we wait for a controller that answers heartbeats, but sends no records. */
     private long patience;
 
-    public ControllerContact(String clusterId, int brokerId, Ticker ticker) {
+    /**
+     * Creates the rule, which needs {@link #watchOn} to work.
+     *
+     * @param onRefusal gets the name of each refused call, so that a long wait fires the alert for failing calls
+     */
+    public ControllerContact(
+            String clusterId,
+            boolean isEnabled,
+            Supplier<ControllerMetrics> metrics,
+            Consumer<String> onRefusal,
+            Ticker ticker) {
         this.clusterId = clusterId;
-        this.brokerId = brokerId;
+        this.isEnabled = isEnabled;
+        this.metrics = metrics;
+        this.onRefusal = onRefusal;
         this.ticker = ticker;
         this.nextRecordDue = Deadline.in(Duration.ZERO, ticker);
         this.nextAnswerDue = nextRecordDue;
         this.endOfUploadWait = nextRecordDue;
     }
 
-    /** Turns the rule on. The thread must do nothing else, because a late sample looks like a silence. */
+    /** Keeps taking samples. The thread must do nothing else, because a late sample looks like a silence. */
     public void watchOn(ScheduledExecutorService thread) {
+        if (!isEnabled) {
+            return;
+        }
         Runnable turn = () -> {
             try {
-                onSample(ControllerMetrics.read(brokerId));
+                sample();
             } catch (RuntimeException | Error e) {
                 LOG.error("Cluster {}: reading Kafka's metrics of the controller failed unexpectedly", clusterId, e);
             } finally {
@@ -88,21 +109,42 @@ public final class ControllerContact {
     }
 
     /** Throws an exception that Kafka retries if no retention cycle may begin now. */
-    public synchronized void checkRetention() {
-        if (endOfStart == null) {
-            endOfStart = Deadline.in(Duration.ofMinutes(1), ticker);
-        }
-        noticeDeadlines();
+    public synchronized void checkRetention(String call) {
+        onTask();
         if (isWaiting()) {
-            throw KafkaExceptions.notReady(REASON);
+            throw refusal(call);
         }
     }
 
     /** Throws an exception that Kafka retries if no upload may begin now. */
-    public synchronized void checkUpload() {
-        noticeDeadlines();
+    public synchronized void checkUpload(String call) {
+        onTask();
         if (state == State.ALL_WAIT) {
-            throw KafkaExceptions.notReady(REASON);
+            throw refusal(call);
+        }
+    }
+
+    private RuntimeException refusal(String call) {
+        onRefusal.accept(call);
+        return KafkaExceptions.notReady(REASON);
+    }
+
+    private void onTask() {
+        if (isEnabled && !hasSeenTask) {
+            hasSeenTask = true;
+            onFirstTask();
+        }
+        noticeDeadlines();
+    }
+
+    /** A silence that has already begun counts, because the first task may come long after the election. */
+    private void onFirstTask() {
+        // The records that made this broker a leader may be newer than the last sample.
+        sample();
+        if (last.metadataOffset().isEmpty()) {
+            giveUp();
+        } else if (state == State.CANNOT_TELL) {
+            beInTouch(CHANGES_TO_BEGIN);
         }
     }
 
@@ -110,13 +152,18 @@ public final class ControllerContact {
         return state == State.ALL_WAIT || state == State.RETENTION_WAITS;
     }
 
-    synchronized void onSample(ControllerMetrics now) {
+    synchronized void sample() {
+        ControllerMetrics now = metrics.get();
+        if (now.isStopping() && now.isAnyMissing()) {
+            // Kafka removes metrics as it stops. That must not end a wait, as a cut-off broker needs minutes to stop.
+            return;
+        }
         noticeDeadlines();
         // Without this metric we assume answers, or retention could wait for a healthy controller for ever.
         if (now.answeredHeartbeats().isEmpty() || !now.answeredHeartbeats().equals(last.answeredHeartbeats())) {
             nextAnswerDue = Deadline.in(LONGEST_SILENCE, ticker);
         }
-        if (now.appliedOffset().isPresent() && !now.appliedOffset().equals(last.appliedOffset())) {
+        if (now.metadataOffset().isPresent() && !now.metadataOffset().equals(last.metadataOffset())) {
             onNewRecords();
         } else if (isWaiting() && !nextAnswerDue.passed()) {
             patience--;
@@ -133,11 +180,11 @@ public final class ControllerContact {
             state = State.ALL_WAIT;
             endOfUploadWait = Deadline.in(LONGEST_UPLOAD_WAIT, ticker);
             LOG.warn(
-                    "Cluster {}: {}, and has applied no metadata record for {} s. Other brokers may take over its"
-                            + " partitions, so retention and uploads wait. Reads continue",
+                    "Cluster {}: no metadata record was applied for {} s, so either {}, or the controller is quiet."
+                            + " Other brokers may take over the partitions, so retention and uploads wait. Reads continue",
                     clusterId,
-                    REASON,
-                    LONGEST_SILENCE.toSeconds());
+                    LONGEST_SILENCE.toSeconds(),
+                    REASON);
         } else if (state == State.ALL_WAIT && endOfUploadWait.passed()) {
             state = State.RETENTION_WAITS;
             LOG.warn(
@@ -155,34 +202,53 @@ public final class ControllerContact {
         if (state == State.IN_TOUCH) {
             patience = Math.min(patience + 1, LONGEST_UPLOAD_WAIT.dividedBy(SAMPLE_INTERVAL));
         } else if (changesSinceSilence >= (isWaiting() ? CHANGES_TO_RESUME : CHANGES_TO_BEGIN)) {
-            LOG.info(
-                    "Cluster {}: this broker is in touch with its controller{}",
-                    clusterId,
-                    isWaiting() ? " again, so retention and uploads resume" : ", and will notice if it is cut off");
-            state = State.IN_TOUCH;
-            patience = Math.max(patience, changesSinceSilence);
+            beInTouch(changesSinceSilence);
         }
     }
 
-    private boolean mustGiveUp() {
-        return switch (state) {
-            case STARTING -> endOfStart != null && endOfStart.passed();
-            case CANNOT_TELL -> false;
-            case IN_TOUCH, ALL_WAIT, RETENTION_WAITS -> last.appliedOffset().isEmpty() || patience == 0;
-        };
+    private void beInTouch(long leastPatience) {
+        LOG.info(
+                "Cluster {}: this broker is in touch with its controller{}",
+                clusterId,
+                isWaiting() ? " again, so retention and uploads resume" : ", and will notice if it is cut off");
+        state = State.IN_TOUCH;
+        patience = Math.max(patience, leastPatience);
     }
 
-    /** The warning stays out of the plugin's heartbeat, because such a cluster is healthy, and nobody should be paged. */
+    private boolean mustGiveUp() {
+        return state != State.CANNOT_TELL && (last.metadataOffset().isEmpty() || patience == 0);
+    }
+
     private void giveUp() {
         state = State.CANNOT_TELL;
-        String cause = last.appliedOffset().isPresent()
-                ? "metadata records do not arrive regularly, as when metadata.max.idle.interval.ms is 0 or high"
-                : "JMX lacks " + ControllerMetrics.METADATA_MBEAN + ", as it does with ZooKeeper or a JMX filter";
-        LOG.warn(
-                "Cluster {}: this broker cannot tell whether it is cut off from Kafka, because {}. Its retention and"
-                        + " uploads therefore go on even if it has been replaced as a leader"
-                        + " (docs/design/reliability.md#a-broker-is-cut-off-from-kafka)",
-                clusterId,
-                cause);
+        LOG.warn("Cluster {}: {} (docs/design/reliability.md#a-broker-is-cut-off-from-kafka)", clusterId, whyOff());
+    }
+
+    /** Returns the cause and the cure while the rule is off or limited, for the plugin's heartbeat. */
+    public synchronized Optional<String> limitationNote() {
+        if (state == State.CANNOT_TELL) {
+            return hasSeenTask ? Optional.of(whyOff()) : Optional.empty();
+        }
+        if (last.answeredHeartbeats().isEmpty()) {
+            return Optional.of(
+                    "if the broker is cut off from Kafka, its retention waits only for a limited time, and can"
+                            + " then lose records. " + howToShow(ControllerMetrics.HEARTBEAT_MBEAN));
+        }
+        return Optional.empty();
+    }
+
+    private String whyOff() {
+        String risk = "the broker cannot tell whether it is cut off from Kafka, so it would go on deleting after"
+                + " being replaced as a leader. ";
+        if (last.metadataOffset().isEmpty()) {
+            return risk + howToShow(ControllerMetrics.METADATA_MBEAN) + ". With ZooKeeper, move to KRaft first";
+        }
+        return risk + "Metadata records do not arrive regularly, so check its connection to the controllers, and"
+                + " leave their metadata.max.idle.interval.ms at the default of 500";
+    }
+
+    private static String howToShow(String mbean) {
+        return "JMX lacks " + mbean + ", so add org.apache.kafka.common.metrics.JmxReporter to the list in"
+                + " metric.reporters, and let any JMX filter pass that MBean";
     }
 }

@@ -19,4 +19,18 @@ final class Jmx {
             return OptionalLong.empty();
         }
     }
+
+    /**
+     * Whether a metric may be missing only because the broker is stopping. One of Kafka's shutdown hooks removes the logs'
+     * metrics from JMX while another is still stopping the broker.
+     */
+    static boolean isJvmShuttingDown() {
+        try {
+            // Java reveals a shutdown only by refusing to change its hooks.
+            Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
+            return false;
+        } catch (IllegalStateException shutdownInProgress) {
+            return true;
+        }
+    }
 }

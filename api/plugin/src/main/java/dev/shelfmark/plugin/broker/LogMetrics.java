@@ -29,25 +29,12 @@ record LogMetrics(String topic, int partition) {
         return new Size(read("NumLogSegments").orElse(-1), read("Size").orElse(-1));
     }
 
-    /**
-     * Whether a JMX filter hides any of these metrics. We cannot tell once the JVM is shutting down, because one of
-     * Kafka's shutdown hooks removes the metrics from JMX while another is still stopping the broker.
-     */
+    /** Whether a JMX filter hides any of these metrics. We cannot tell once the JVM is shutting down. */
     boolean isAnyHidden() {
         boolean isAnyMissing = Stream.of("LogStartOffset", "LogEndOffset", "NumLogSegments", "Size")
                 .map(this::read)
                 .anyMatch(OptionalLong::isEmpty);
-        return isAnyMissing && !isJvmShuttingDown();
-    }
-
-    /** Java reveals a shutdown only by refusing to change its hooks. */
-    private static boolean isJvmShuttingDown() {
-        try {
-            Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
-            return false;
-        } catch (IllegalStateException shutdownInProgress) {
-            return true;
-        }
+        return isAnyMissing && !Jmx.isJvmShuttingDown();
     }
 
     private OptionalLong read(String metric) {

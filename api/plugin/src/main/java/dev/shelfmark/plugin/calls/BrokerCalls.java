@@ -59,11 +59,12 @@ public final class BrokerCalls {
     }
 
     public CompletableFuture<Void> add(RemoteLogSegmentMetadata segment) {
-        contact.checkUpload();
+        String call = "add";
+        contact.checkUpload(call);
         TopicIdPartition partition = segment.topicIdPartition();
         retention.onUpload(segment);
         return bridge.write(new WriteRequest(
-                "add", partition, KafkaMapping.event(segment), topic -> topic.addRemoteLogSegmentMetadata(segment)));
+                call, partition, KafkaMapping.event(segment), topic -> topic.addRemoteLogSegmentMetadata(segment)));
     }
 
     public CompletableFuture<Void> update(RemoteLogSegmentMetadataUpdate update) {
@@ -115,7 +116,7 @@ public final class BrokerCalls {
         retention.end();
         boolean isDeletion = metadataThread.isCalling();
         if (!isDeletion) {
-            contact.checkRetention();
+            contact.checkRetention(Read.LIST.label);
         }
         try {
             Iterator<RemoteLogSegmentMetadata> segments = read(
@@ -144,7 +145,7 @@ public final class BrokerCalls {
                 topic -> topic.listRemoteLogSegments(partition, epoch));
         if (retention.isRunningOn(partition)) {
             // Kafka selects what to delete from this list, and the store may have been slow since the cycle began.
-            contact.checkRetention();
+            contact.checkRetention(Read.LIST_EPOCH.label);
         }
         return retention.ofEpoch(partition, logStart.withoutStranded(partition, segments));
     }

@@ -1,5 +1,6 @@
 package dev.shelfmark.plugin.config;
 
+import dev.shelfmark.plugin.broker.ControllerMetrics;
 import dev.shelfmark.plugin.broker.LocalLogs;
 import dev.shelfmark.plugin.broker.LogDirectories;
 import dev.shelfmark.retry.Ticker;
@@ -63,5 +64,9 @@ public interface PluginEnvironment {
 
     default boolean hasJmx() {
         return true;
+    }
+
+    default ControllerMetrics controllerMetrics(int brokerId) {
+        return ControllerMetrics.read(brokerId);
     }
 }

@@ -14,6 +14,7 @@ import dev.shelfmark.catalogue.SegmentCatalogue;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.plugin.bridge.SwitchableProvider.Server;
+import dev.shelfmark.plugin.broker.ControllerMetrics;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.CatalogueStore;
@@ -30,6 +31,7 @@ import dev.shelfmark.store.cluster.BrokerHeartbeat.Mode;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.store.cluster.Safeguard;
 import dev.shelfmark.store.cluster.TopicManagerStatus;
 import dev.shelfmark.store.memory.InMemoryAdministration;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
@@ -59,7 +61,6 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.ReplicaNotAvailableException;
-import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.server.log.remote.metadata.storage.TopicBasedRemoteLogMetadataManager;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
@@ -100,6 +101,11 @@ final class BridgeTest {
         @Override
         public Ticker ticker() {
             return controller::nanoTime;
+        }
+
+        @Override
+        public ControllerMetrics controllerMetrics(int brokerId) {
+            return controller.metrics();
         }
 
         @Override
@@ -273,46 +279,60 @@ final class BridgeTest {
         soon(() -> assertThat(listed()).isEmpty());
         RemoteLogSegmentMetadata begun = started(0);
         done(broker.addRemoteLogSegmentMetadata(begun));
-        Metrics published = controller.publish();
-        try (published) {
-            controller.sendRecords();
-            controller.fallSilent();
+        controller.sendRecords();
+        controller.fallSilent();
 
-            assertThatThrownBy(() -> done(broker.addRemoteLogSegmentMetadata(started(10))))
-                    .isInstanceOf(ReplicaNotAvailableException.class);
-            done(broker.updateRemoteLogSegmentMetadata(finished(begun)));
-            assertThat(patiently(() -> broker.remoteLogSegmentMetadata(partition, 0, 5)))
-                    .isPresent();
-            assertThat(patiently(() -> broker.listRemoteLogSegments(partition, 0)))
-                    .hasNext();
-            assertThatThrownBy(() -> onRetentionThread(this::listed))
-                    .hasMessageContaining("has lost touch with its controller");
+        assertThatThrownBy(() -> done(broker.addRemoteLogSegmentMetadata(started(10))))
+                .isInstanceOf(ReplicaNotAvailableException.class);
+        done(broker.updateRemoteLogSegmentMetadata(finished(begun)));
+        assertThat(patiently(() -> broker.remoteLogSegmentMetadata(partition, 0, 5)))
+                .isPresent();
+        assertThat(patiently(() -> broker.listRemoteLogSegments(partition, 0))).hasNext();
+        assertThatThrownBy(() -> onRetentionThread(this::listed))
+                .hasMessageContaining("has lost touch with its controller");
 
-            controller.sendRecords();
-            done(broker.addRemoteLogSegmentMetadata(started(10)));
-            assertThat(aSecondCycleMayExpire()).isTrue();
+        controller.sendRecords();
+        done(broker.addRemoteLogSegmentMetadata(started(10)));
+        assertThat(aSecondCycleMayExpire()).isTrue();
 
-            // Kafka never repeats the deletion of a topic.
-            controller.fallSilent();
-            onMetadataThread(() -> assertThat(patiently(this::listed)).hasSize(2));
-        }
+        // Kafka never repeats the deletion of a topic.
+        controller.fallSilent();
+        onMetadataThread(() -> assertThat(patiently(this::listed)).hasSize(2));
     }
 
     @Test
     void withoutItsControllerASlowCycleSelectsNoSegments() {
         start(ClusterState.READY);
-        Metrics published = controller.publish();
-        try (published) {
-            controller.sendRecords();
-            Callable<?> slowCycle = () -> {
-                patiently(this::listed);
-                controller.fallSilent();
-                return broker.listRemoteLogSegments(partition, 0);
-            };
+        controller.sendRecords();
+        Callable<?> slowCycle = () -> {
+            patiently(this::listed);
+            controller.fallSilent();
+            return broker.listRemoteLogSegments(partition, 0);
+        };
 
-            assertThatThrownBy(() -> onRetentionThread(slowCycle))
-                    .hasMessageContaining("has lost touch with its controller");
-        }
+        assertThatThrownBy(() -> onRetentionThread(slowCycle))
+                .hasMessageContaining("has lost touch with its controller");
+    }
+
+    @Test
+    void aWaitForTheControllerCountsAsAFailedCall() {
+        start(ClusterState.READY);
+        controller.sendRecords();
+        controller.fallSilent();
+
+        assertThatThrownBy(() -> done(broker.addRemoteLogSegmentMetadata(started(0))))
+                .hasMessageContaining("has lost touch with its controller");
+
+        assertThat(Plugins.metrics(broker)).containsEntry("call-failures-total[add]", 1.0);
+    }
+
+    @Test
+    void theHeartbeatSaysThatTheControllersAnswersAreHidden() {
+        start(ClusterState.READY);
+        controller.sendRecords();
+
+        soon(() -> assertThat(beat().map(beat -> beat.safeguardsOff().get(Safeguard.CONTROLLER_CONTACT)))
+                .hasValueSatisfying(note -> assertThat(note).contains("metric.reporters")));
     }
 
     private static void onRetentionThread(Callable<?> cycle) throws Exception {
@@ -324,14 +344,11 @@ final class BridgeTest {
     @Test
     void withoutTheProtectionOfRetentionNothingWaitsForTheController() throws Exception {
         start(ClusterState.READY, "retention.protection.enable", "false");
-        Metrics published = controller.publish();
-        try (published) {
-            controller.sendRecords();
-            controller.fallSilent();
+        controller.sendRecords();
+        controller.fallSilent();
 
-            done(broker.addRemoteLogSegmentMetadata(started(0)));
-            assertThat(aSecondCycleMayExpire()).isTrue();
-        }
+        done(broker.addRemoteLogSegmentMetadata(started(0)));
+        assertThat(aSecondCycleMayExpire()).isTrue();
     }
 
     /** Kafka asks for the highest offset once, and from then on knows it from its own uploads. */

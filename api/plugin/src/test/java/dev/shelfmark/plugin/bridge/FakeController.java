@@ -1,21 +1,16 @@
 package dev.shelfmark.plugin.bridge;
 
+import dev.shelfmark.plugin.broker.ControllerMetrics;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.kafka.common.metrics.Gauge;
-import org.apache.kafka.common.metrics.JmxReporter;
-import org.apache.kafka.common.metrics.KafkaMetricsContext;
-import org.apache.kafka.common.metrics.MetricConfig;
-import org.apache.kafka.common.metrics.Metrics;
-import org.apache.kafka.common.utils.Time;
 import org.jspecify.annotations.Nullable;
 
 /** A broker's metadata offset, together with the plugin's clock and the thread that samples the offset. */
@@ -25,13 +20,10 @@ final class FakeController {
     private final AtomicLong skippedNanos = new AtomicLong();
     private final Queue<Runnable> samples = new ArrayDeque<>();
 
-    /** Shows the offset in JMX until the result is closed. */
-    Metrics publish() {
-        Metrics metrics = new Metrics(
-                new MetricConfig(), List.of(new JmxReporter()), Time.SYSTEM, new KafkaMetricsContext("kafka.server"));
-        metrics.addMetric(metrics.metricName("last-applied-record-offset", "broker-metadata-metrics"), (Gauge<Long>)
-                (config, now) -> records.get());
-        return metrics;
+    /** Hides the offset until the first records are sent, so that the rule is off in tests that send none. */
+    ControllerMetrics metrics() {
+        OptionalLong offset = records.get() == 0 ? OptionalLong.empty() : OptionalLong.of(records.get());
+        return new ControllerMetrics(offset, OptionalLong.empty(), false);
     }
 
     long nanoTime() {

@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,7 +46,11 @@ final class ControllerContactTest {
     private long offset;
     private boolean isHidden;
     private Heartbeats heartbeats = Heartbeats.UNANSWERED;
-    private final ControllerContact contact = new ControllerContact("watched", 1, () -> nanos);
+    private boolean isStopping;
+    private boolean hasTasks = true;
+    private final List<String> refusedCalls = new ArrayList<>();
+    private final ControllerContact contact =
+            new ControllerContact("watched", true, this::metrics, refusedCalls::add, () -> nanos);
 
     @BeforeEach
     void captureLog() {
@@ -69,11 +75,20 @@ final class ControllerContactTest {
         for (int sample = 1; sample * SAMPLE <= seconds; sample++) {
             nanos += (long) (SAMPLE * 1e9);
             offset += (sample * SAMPLE) % interval == 0 ? 1 : 0;
-            contact.onSample(
-                    new ControllerMetrics(isHidden ? OptionalLong.empty() : OptionalLong.of(offset), answers()));
-            waited.addAll(waiting());
+            contact.sample();
+            if (hasTasks) {
+                waited.addAll(waiting());
+            }
         }
         return waited;
+    }
+
+    private ControllerMetrics metrics() {
+        return new ControllerMetrics(isHidden ? OptionalLong.empty() : OptionalLong.of(offset), answers(), isStopping);
+    }
+
+    private String note() {
+        return contact.limitationNote().orElse("");
     }
 
     private OptionalLong answers() {
@@ -91,9 +106,9 @@ final class ControllerContactTest {
     }
 
     private boolean mayBegin(Work work) {
-        Runnable check = work == Work.RETENTION ? contact::checkRetention : contact::checkUpload;
+        Consumer<String> check = work == Work.RETENTION ? contact::checkRetention : contact::checkUpload;
         try {
-            check.run();
+            check.accept(work.name());
             return true;
         } catch (ReplicaNotAvailableException refused) {
             return false;
@@ -169,15 +184,66 @@ final class ControllerContactTest {
         assertThat(run(SAMPLE, SAMPLE)).containsExactly(Work.values());
     }
 
+    @Test
+    void aCutRightAfterTheFirstTaskIsNoticed() {
+        assertThat(run(SAMPLE, SAMPLE)).isEmpty();
+        assertThat(run(5, NEVER)).containsExactly(Work.values());
+        assertThat(refusedCalls).containsExactly("RETENTION", "UPLOADS");
+
+        run(HOUR, NEVER);
+        assertThat(waiting()).containsExactly(Work.RETENTION);
+    }
+
+    /** Kafka puts a task off for 30 s if the plugin is not ready yet. */
     @ParameterizedTest
-    @ValueSource(doubles = {5, 30, NEVER})
-    void nothingWaitsForAControllerThatWasNeverHeardSteadily(double interval) {
+    @ValueSource(strings = {"RETENTION", "UPLOADS"})
+    void aCutBeforeTheFirstTaskHoldsBackThatTask(Work work) {
+        hasTasks = false;
+        run(2, SAMPLE);
+        run(28, NEVER);
+
+        assertThat(mayBegin(work)).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ANSWERED, 5", "ANSWERED, 30", "ANSWERED, 1e9", "HIDDEN, 5", "HIDDEN, 30", "HIDDEN, 1e9"})
+    void aQuietControllerCostsOneShortWaitAndANote(Heartbeats these, double interval) {
+        heartbeats = these;
+        assertThat(run(60, interval)).containsExactly(Work.values());
+
         assertThat(run(HOUR, interval)).isEmpty();
-        assertThat(lines()).singleElement().asString().contains("cannot tell", "metadata.max.idle.interval.ms");
+        assertThat(note()).contains("cannot tell", "metadata.max.idle.interval.ms");
+        assertThat(lines()).hasSize(3).last().asString().contains(note());
     }
 
     @Test
-    void shortBurstsOfAQuietControllerCauseNoWait() {
+    void hiddenHeartbeatsAreNotedUntilTheyAppear() {
+        heartbeats = Heartbeats.HIDDEN;
+        assertThat(run(HOUR, SAMPLE)).isEmpty();
+        assertThat(note()).contains("limited time", "heartbeat-metrics", "JmxReporter");
+
+        heartbeats = Heartbeats.ANSWERED;
+        run(SAMPLE, SAMPLE);
+        assertThat(note()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void metricsThatVanishAtShutdownNeitherEndTheWaitNorCauseANote(boolean offsetVanishes) {
+        run(30, SAMPLE);
+        isStopping = true;
+        isHidden = offsetVanishes;
+        heartbeats = Heartbeats.HIDDEN;
+        run(300, NEVER);
+
+        assertThat(waiting()).containsExactly(Work.values());
+        assertThat(note()).isEmpty();
+    }
+
+    @Test
+    void shortBurstsOfAQuietControllerCauseNoFurtherWait() {
+        heartbeats = Heartbeats.ANSWERED;
+        run(60, NEVER);
         for (int burst = 0; burst < 10; burst++) {
             assertThat(run(29.5, SAMPLE)).isEmpty();
             assertThat(run(10, NEVER)).isEmpty();
@@ -186,8 +252,8 @@ final class ControllerContactTest {
 
     /** Until then, the answers may be refusals, or the thread that applies the records may be stuck. */
     @ParameterizedTest
-    @CsvSource({"ANSWERED, 40, 40", "ANSWERED, 3600, 900", "HIDDEN, 3600, 900"})
-    void whileHeartbeatsAreAnsweredTheWaitLastsAsLongAsRecordsHadArrived(Heartbeats these, int arrived, int wait) {
+    @CsvSource({"ANSWERED, 0.5, 30", "ANSWERED, 40.5, 70", "ANSWERED, 3600, 900", "HIDDEN, 3600, 900"})
+    void whileHeartbeatsAreAnsweredTheWaitLastsAsLongAsRecordsHadArrived(Heartbeats these, double arrived, int wait) {
         heartbeats = these;
         run(arrived, SAMPLE);
         run(5 + wait - 1, NEVER);
@@ -201,7 +267,7 @@ final class ControllerContactTest {
     void theWaitAfterABurstAlsoEndsIfIdleRecordsAreRare() {
         heartbeats = Heartbeats.ANSWERED;
         run(40, SAMPLE);
-        run(60, 6);
+        run(90, 6);
 
         assertThat(run(HOUR, 6)).isEmpty();
     }
@@ -224,6 +290,7 @@ final class ControllerContactTest {
 
         assertThat(run(HOUR, NEVER)).isEmpty();
         assertThat(lines()).singleElement().asString().contains("cannot tell", "JMX lacks");
+        assertThat(note()).contains("broker-metadata-metrics", "JmxReporter", "ZooKeeper");
     }
 
     @Test
@@ -239,8 +306,14 @@ final class ControllerContactTest {
 
     @Test
     void aLongRecoveryOfTheLogsCausesNoWarning() {
-        nanos += Duration.ofHours(1).toNanos();
+        hasTasks = false;
+        run(HOUR, NEVER);
+        assertThat(note()).isEmpty();
 
+        // The election and the first task both come before the next sample.
+        offset++;
+        hasTasks = true;
+        assertThat(waiting()).isEmpty();
         assertThat(run(HOUR, SAMPLE)).isEmpty();
         assertThat(lines()).singleElement().asString().contains("INFO");
     }

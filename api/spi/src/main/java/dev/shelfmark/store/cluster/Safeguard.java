@@ -34,6 +34,8 @@ public enum Safeguard {
     LEAST_PRIVILEGE,
     /** The operator has left the protection of retention by size turned on. */
     RETENTION_PROTECTION,
+    /** The broker notices when it is cut off from its controller, and holds back retention for as long as that lasts. */
+    CONTROLLER_CONTACT,
     /** A safeguard that only a newer release knows. Brokers never report this constant. */
     UNKNOWN;
 

@@ -10,15 +10,17 @@ import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
 import dev.shelfmark.compat.remote.StorageControl;
 import dev.shelfmark.compat.remote.StoragePoint;
+import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -56,25 +58,27 @@ final class StaleLeaderBrokerTest {
     }
 
     @Test
-    void aCombinedNodeWithoutIdleRecordsKeepsTieringAfterABurstOfChanges() {
+    void aCombinedNodeWithoutIdleRecordsKeepsTieringAndGetsANote(@TempDir Path directory) {
         SkippedBackEnds.abortIfNamed("postgres");
         try (SingleBroker node = new SingleBroker(JdbcCatalogue::start, Map.of("metadata.max.idle.interval.ms", "0"))) {
             node.catalogue().register(node.cluster().clusterId());
             TieredTopic topic = node.cluster().create(TopicSpec.named("quiet", 1));
             topic.configure("retention.bytes", Integer.toString(3 * TopicSpec.SEGMENT_BYTES));
-            AtomicInteger changes = new AtomicInteger();
-            Awaitility.await("the burst to turn the rule on")
-                    .atMost(Duration.ofMinutes(3))
-                    .until(() -> {
-                        topic.configure("delete.retention.ms", Integer.toString(changes.incrementAndGet()));
-                        return !node.broker().logLines(IN_TOUCH).isEmpty();
-                    });
 
             awaitReport(node.broker(), "cannot tell whether it is cut off");
             KafkaScenarios.write(topic, KafkaScenarios.RECORDS);
 
             topic.awaitTiered(0);
             topic.await(0, "shortened", now -> now.start() > 0);
+
+            Path config = directory.resolve(ShelfmarkCommand.CONFIG);
+            FileTrees.writeProperties(config, node.catalogue().ownerSettings());
+            eventually(
+                    "the note",
+                    () -> assertThat(ShelfmarkCommand.inProcess(
+                                            Clock.systemUTC(), "state", "--config", config.toString())
+                                    .output())
+                            .containsPattern("note: .*metadata.max.idle.interval.ms"));
         }
     }
 

@@ -6,6 +6,7 @@ import static dev.shelfmark.compat.versions.NotTested.prepare;
 import static dev.shelfmark.compat.versions.NotTested.prepared;
 import static dev.shelfmark.compat.versions.Reasons.explained;
 import static dev.shelfmark.plugin.broker.ControllerMetricsReader.ANSWERS;
+import static dev.shelfmark.plugin.broker.ControllerMetricsReader.LOG_END;
 import static dev.shelfmark.plugin.broker.ControllerMetricsReader.OFFSET;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -117,14 +118,16 @@ abstract class StartAndStopScenarios extends KafkaScenarios {
     @Test
     @Order(2)
     void showsWhetherTheControllerAnswers() {
+        restartWithoutJmxReporter(broker(2));
+        shared.create(TopicSpec.named("unreported", 2));
         TieredTopic topic = shared.create(TopicSpec.named("unattended", 1));
         Broker controller = shared.cluster().controller().orElseThrow();
-        for (String metric : List.of(OFFSET, ANSWERS)) {
+        for (String metric : List.of(OFFSET, LOG_END, ANSWERS)) {
             eventually(
                     metric + " to keep changing",
                     () -> assertThat(recentValues(metric)).hasSizeGreaterThan(3));
         }
-        StaleLeaderBrokerTest.awaitReport(broker(1), IN_TOUCH);
+        awaitBothReports(IN_TOUCH);
         try (Ledger ledger = new Ledger(topic, 0)) {
             write(ledger, RECORDS);
             shared.awaitTiered(topic);
@@ -132,15 +135,17 @@ abstract class StartAndStopScenarios extends KafkaScenarios {
 
             controller.kill();
             try {
-                StaleLeaderBrokerTest.awaitReport(broker(1), "has lost touch with its controller");
+                awaitBothReports("has lost touch with its controller");
                 write(ledger, RECORDS);
                 ledger.verify();
                 SingleBroker.stays(
                         "uploads to wait",
                         () -> assertThat(topic.remoteSegments(0)).isEqualTo(uploaded));
-                eventually(
-                        ANSWERS + " to stand still",
-                        () -> assertThat(recentValues(ANSWERS)).hasSize(1));
+                for (String metric : List.of(LOG_END, ANSWERS)) {
+                    eventually(
+                            metric + " to stand still",
+                            () -> assertThat(recentValues(metric)).hasSize(1));
+                }
             } finally {
                 controller.start();
             }
@@ -148,9 +153,22 @@ abstract class StartAndStopScenarios extends KafkaScenarios {
         explained("Kafka does not repeat an upload that had to wait for the controller", () -> topic.awaitTiered(0));
     }
 
-    /** Returns the different values among broker 1's last ten readings of a metric, one from each retention cycle. */
+    private void restartWithoutJmxReporter(Broker broker) {
+        stop(broker);
+        broker.configure("metric.reporters", "");
+        // Before 4.0, Kafka adds that reporter by itself.
+        broker.configure("auto.include.jmx.reporter", "false");
+        shared.withAllBrokers();
+    }
+
+    private void awaitBothReports(String text) {
+        List.of(broker(1), broker(2)).forEach(broker -> StaleLeaderBrokerTest.awaitReport(broker, text));
+    }
+
+    /** Returns the different values among the last ten readings of a metric, one from each retention cycle. */
     private Set<String> recentValues(String metric) {
-        List<Call> readings = shared.calls(metric).of(broker(1), Kind.METRICS);
+        Broker reliesOnIt = broker(metric.equals(LOG_END) ? 2 : 1);
+        List<Call> readings = shared.calls(metric).of(reliesOnIt, Kind.METRICS);
         return readings.stream()
                 .skip(Math.max(0, readings.size() - 10))
                 .map(Call::detail)
