@@ -54,6 +54,11 @@ public interface LocalLogs {
             return segment.endOffset() < offset || segment.segmentLeaderEpochs().lastKey() < epoch;
         }
 
+        /** Whether a kill has revived records that Kafka had given up. */
+        boolean isSetBack() {
+            return offset < lineage.firstOffset();
+        }
+
         LogStart atLeast(long earlierOffset) {
             return new LogStart(Math.max(offset, earlierOffset), epoch, localOffset, isMetricHidden, lineage);
         }

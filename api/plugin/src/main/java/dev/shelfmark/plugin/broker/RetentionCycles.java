@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
@@ -103,6 +104,9 @@ public final class RetentionCycles {
         /** Not kept across elections, because a resignation interrupts the thread that is waiting for the answer. */
         private final AtomicReference<@Nullable Upload> lastUpload = new AtomicReference<>();
 
+        /** Positive until the copy task has chosen the start of the log, or so many more cycles have begun. */
+        private final AtomicLong cyclesToAwaitCopyTask = new AtomicLong(LONG_WAIT);
+
         /** Whether the last ordinary cycle has waited for the highest tiered offset. */
         private volatile boolean hasWaited;
 
@@ -154,6 +158,9 @@ public final class RetentionCycles {
     public void onHighestOffsetAnswered(TopicIdPartition partition, Optional<Long> offset) {
         if (!isEnabled) {
             return;
+        }
+        if (BrokerThread.current() == BrokerThread.COPY) {
+            leadershipOf(partition).cyclesToAwaitCopyTask.set(0);
         }
         Replica replica = replicas.computeIfAbsent(partition, unused -> new Replica());
         synchronized (replica) {
@@ -249,10 +256,13 @@ public final class RetentionCycles {
     private RetentionCycle nextCycle(TopicIdPartition partition) {
         Leadership leadership = leadershipOf(partition);
         Replica replica = Objects.requireNonNullElseGet(replicas.get(partition), Replica::new);
+        // This comes first, because the copy task may move the log start offset just after we have read it.
+        boolean awaitsCopyTask = leadership.cyclesToAwaitCopyTask.getAndDecrement() > 0;
         readLogStart(partition, leadership);
         KnownOffsets known = nextKnownOffsets(partition, leadership, replica);
 
-        if (replica.isCleanUpDue) {
+        // If the copy task skipped revived segments in the middle of a cycle, Kafka would give up as many live ones.
+        if (replica.isCleanUpDue || (awaitsCopyTask && leadership.logStart.isSetBack())) {
             boolean onlyBelowLogStart = replica.cleansOnlyBelowLogStart;
             replica.isCleanUpDue = false;
             replica.cleansOnlyBelowLogStart = !onlyBelowLogStart;

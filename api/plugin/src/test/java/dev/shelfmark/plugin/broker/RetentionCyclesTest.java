@@ -425,11 +425,32 @@ final class RetentionCyclesTest {
     void retentionGoesOnIfAKillHasSetTheLogStartBack() {
         fileStart = 2;
         limit = 10 * BYTES;
-        assertThat(run(3)).isZero();
+        assertThat(run(10)).as("while no copy task runs").isZero();
 
         limit = 6 * BYTES;
         deletionsUntilFailure = 0;
         assertThat(run(5)).isEqualTo(4);
+    }
+
+    @Test
+    void afterAKillTheCopyTaskMayMoveTheLogStartInTheMiddleOfACycle() {
+        fileStart = 4;
+        afterFirstList = () -> logStart = Math.max(logStart, 4);
+
+        assertThat(run(3)).isEqualTo(4);
+        assertThat(rows).hasSize(6);
+    }
+
+    @Test
+    void revivedRecordsExpireAsSoonAsTheCopyTaskHasChosenTheStart() {
+        fileStart = 4;
+        assertThat(run(2)).isZero();
+
+        Thread.currentThread().setName("kafka-rlm-copy-thread-pool-0");
+        learnTheHighestOffset();
+        Thread.currentThread().setName("kafka-rlm-expiration-thread-pool-0");
+
+        assertThat(run(1)).isEqualTo(4);
     }
 
     @Test
