@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps a broker that has lost touch with its controller from beginning retention cycles and uploads. Kafka replaces
  * such a leader without being able to tell it. If it still reached the database, it would delete segments that the new
- * leader offers to consumers, and upload second copies that count towards {@code retention.bytes}.
+ * leader offers to consumers, and upload records a second time.
  *
  * <p>By default, a controller writes a metadata record twice a second even when it is idle, so the broker waits while no
  * records arrive. However, a controller without idle records also falls silent after a burst of changes. While heartbeats
@@ -190,7 +190,7 @@ public final class ControllerContact {
             LOG.warn(
                     "Cluster {}: uploads resume after {} minutes without the controller, so that the disks do not"
                             + " fill. Retention still waits. If other brokers have taken over, stop this one, because"
-                            + " its uploads would count twice towards retention.bytes",
+                            + " it would upload the same records again",
                     clusterId,
                     LONGEST_UPLOAD_WAIT.toMinutes());
         }
