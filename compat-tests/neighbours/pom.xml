@@ -8,7 +8,7 @@
 
   <groupId>dev.shelfmark</groupId>
   <artifactId>shelfmark-neighbours</artifactId>
-  <version>0.9.3</version>
+  <version>0.9.4</version>
   <packaging>pom</packaging>
   <name>Shelfmark: the libraries of other plugins, for tests</name>
 
