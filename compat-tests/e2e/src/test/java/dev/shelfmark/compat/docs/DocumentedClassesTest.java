@@ -30,6 +30,8 @@ final class DocumentedClassesTest {
 
     /** Names that belong to Kafka. */
     private static final Set<String> OTHERS = Set.of(
+            "JmxReporter",
+            "LogEndOffset",
             "RemoteDeleteLagSegments",
             "RemoteLogSizeBytes",
             "RetentionSizeInPercent",
