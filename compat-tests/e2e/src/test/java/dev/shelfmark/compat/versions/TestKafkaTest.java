@@ -51,6 +51,7 @@ final class TestKafkaTest {
     void everyTestOfAnAssumptionIsOnThePage() throws IOException {
         List<String> named = Assumption.ofThePage().stream()
                 .flatMap(row -> row.tests().stream())
+                .distinct()
                 .toList();
 
         assertThat(named.stream()
