@@ -41,8 +41,6 @@ public final class LogStartProtection {
             "no segment is finished, and Kafka would take the first of them for the start of the log";
     private static final String WHY_STRANDED =
             "they begin with expired records, and Kafka would take the first of them for the start of the log";
-    private static final Comparator<RemoteLogSegmentMetadata> BY_START =
-            Comparator.comparingLong(RemoteLogSegmentMetadata::startOffset);
 
     private final String clusterId;
     private final LocalLogs logs;
@@ -59,19 +57,12 @@ public final class LogStartProtection {
      * segment is deleted last. Other callers get the original order.
      */
     public static Iterator<RemoteLogSegmentMetadata> highestFirst(Iterator<RemoteLogSegmentMetadata> segments) {
-        return BrokerThread.METADATA.mayBeCalling() ? sorted(segments, BY_START.reversed()) : segments;
-    }
-
-    /** Sorts a partition's list from Kafka's own manager, which comes in the order of a hash table. */
-    public static Iterator<RemoteLogSegmentMetadata> lowestFirst(Iterator<RemoteLogSegmentMetadata> segments) {
-        return sorted(segments, BY_START);
-    }
-
-    private static Iterator<RemoteLogSegmentMetadata> sorted(
-            Iterator<RemoteLogSegmentMetadata> segments, Comparator<RemoteLogSegmentMetadata> order) {
+        if (!BrokerThread.METADATA.mayBeCalling()) {
+            return segments;
+        }
         List<RemoteLogSegmentMetadata> all = new ArrayList<>();
         segments.forEachRemaining(all::add);
-        all.sort(order);
+        all.sort(Comparator.comparingLong(RemoteLogSegmentMetadata::startOffset).reversed());
         return Collections.unmodifiableList(all).iterator();
     }
 

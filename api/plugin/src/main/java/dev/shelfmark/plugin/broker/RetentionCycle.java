@@ -32,6 +32,8 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
  */
 sealed interface RetentionCycle {
 
+    LogStart log();
+
     /** Passes a list on unchanged, after looking as far ahead as the cycle needs in order to judge each segment. */
     default Iterator<RemoteLogSegmentMetadata> preview(Iterator<RemoteLogSegmentMetadata> segments) {
         return segments;
@@ -97,6 +99,11 @@ sealed interface RetentionCycle {
             this.onPendingDeletion = onPendingDeletion;
             this.onWait = onWait;
             this.secondCopies = new SecondCopies(log.offset(), this::wouldCount);
+        }
+
+        @Override
+        public LogStart log() {
+            return log;
         }
 
         @Override

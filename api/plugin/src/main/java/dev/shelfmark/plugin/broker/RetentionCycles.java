@@ -359,6 +359,14 @@ public final class RetentionCycles {
         return taskOver(partition).isPresent();
     }
 
+    /** Whether the calling thread runs a cycle over this partition that knows the log's lineage. */
+    public boolean mayHideCopiesOf(TopicIdPartition partition) {
+        return taskOver(partition)
+                .map(Task::cycle)
+                .filter(cycle -> !cycle.log().lineage().equals(Lineage.UNKNOWN))
+                .isPresent();
+    }
+
     /** Returns the segments of an epoch that the calling thread may see. */
     public Iterator<RemoteLogSegmentMetadata> ofEpoch(
             TopicIdPartition partition, Iterator<RemoteLogSegmentMetadata> segments) {

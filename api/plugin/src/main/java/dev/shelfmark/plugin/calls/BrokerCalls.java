@@ -11,11 +11,15 @@ import dev.shelfmark.plugin.broker.MetadataThread;
 import dev.shelfmark.plugin.broker.RetentionCycles;
 import dev.shelfmark.plugin.writes.DeletionWrites;
 import dev.shelfmark.plugin.writes.WriteRequest;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
@@ -122,7 +126,7 @@ public final class BrokerCalls {
             Iterator<RemoteLogSegmentMetadata> segments = read(
                     Read.LIST,
                     () -> isDeletion ? reads.listForDeletion(partition) : reads.list(partition),
-                    topic -> LogStartProtection.lowestFirst(topic.listRemoteLogSegments(partition)));
+                    topic -> select(topic.listRemoteLogSegments(partition), segment -> true));
             return LogStartProtection.highestFirst(retention.begin(partition, segments));
         } catch (ReplicaNotAvailableException e) {
             if (isDeletion) {
@@ -139,15 +143,37 @@ public final class BrokerCalls {
                 && mustHideSegments(partition, epoch)) {
             return Collections.emptyIterator();
         }
-        Iterator<RemoteLogSegmentMetadata> segments = read(
-                Read.LIST_EPOCH,
-                () -> reads.list(partition, epoch),
-                topic -> topic.listRemoteLogSegments(partition, epoch));
+        Iterator<RemoteLogSegmentMetadata> segments =
+                read(Read.LIST_EPOCH, () -> reads.list(partition, epoch), listInTopic(partition, epoch));
         if (retention.isRunningOn(partition)) {
             // Kafka selects what to delete from this list, and the store may have been slow since the cycle began.
             contact.checkRetention(Read.LIST_EPOCH.label);
         }
         return retention.ofEpoch(partition, logStart.withoutStranded(partition, segments));
+    }
+
+    /**
+     * In an epoch's list, Kafka's own manager replaces a segment by a later one with the same start. If a cycle had
+     * taken the later one for the copy, it would see neither, so such a cycle gets all its lists from the partition's.
+     */
+    private TopicCall<Iterator<RemoteLogSegmentMetadata>> listInTopic(TopicIdPartition partition, int epoch) {
+        if (!retention.mayHideCopiesOf(partition)) {
+            return topic -> topic.listRemoteLogSegments(partition, epoch);
+        }
+        return topic -> select(
+                topic.listRemoteLogSegments(partition),
+                segment -> segment.segmentLeaderEpochs().containsKey(epoch));
+    }
+
+    /** Returns the wanted segments by start offset. Kafka's own manager lists a partition in the order of a hash table. */
+    private static Iterator<RemoteLogSegmentMetadata> select(
+            Iterator<RemoteLogSegmentMetadata> segments, Predicate<RemoteLogSegmentMetadata> isWanted) {
+        List<RemoteLogSegmentMetadata> all = new ArrayList<>();
+        segments.forEachRemaining(all::add);
+        return all.stream()
+                .filter(isWanted)
+                .sorted(Comparator.comparingLong(RemoteLogSegmentMetadata::startOffset))
+                .iterator();
     }
 
     private boolean mustHideSegments(TopicIdPartition partition, int epoch) throws RemoteStorageException {

@@ -979,8 +979,7 @@ final class RetentionCyclesTest {
     }
 
     private void runCycle() {
-        List<RemoteLogSegmentMetadata> all =
-                toList(cycles.begin(ORDERS, LogStartProtection.lowestFirst(rows.iterator())));
+        List<RemoteLogSegmentMetadata> all = toList(cycles.begin(ORDERS, byStartOffset()));
         afterFirstList.run();
         sizeMetric = bytes(all.stream(), COPY_SEGMENT_FINISHED, DELETE_SEGMENT_STARTED);
         if (all.isEmpty()) {
@@ -1069,13 +1068,15 @@ final class RetentionCyclesTest {
         if (readsUntilFailure-- == 0) {
             throw new ReadFailure();
         }
-        List<RemoteLogSegmentMetadata> listed = toList(cycles.ofEpoch(
-                ORDERS,
-                rows.stream()
-                        .sorted(Comparator.comparingLong(RemoteLogSegmentMetadata::startOffset))
-                        .iterator()));
+        List<RemoteLogSegmentMetadata> listed = toList(cycles.ofEpoch(ORDERS, byStartOffset()));
         assertThat(rows).as("the true rows").containsAll(listed);
         return listed;
+    }
+
+    private Iterator<RemoteLogSegmentMetadata> byStartOffset() {
+        return rows.stream()
+                .sorted(Comparator.comparingLong(RemoteLogSegmentMetadata::startOffset))
+                .iterator();
     }
 
     private static long bytes(Stream<RemoteLogSegmentMetadata> segments, RemoteLogSegmentState... states) {
