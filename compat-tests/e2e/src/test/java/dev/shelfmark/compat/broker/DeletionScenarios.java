@@ -60,6 +60,11 @@ abstract class DeletionScenarios {
     }
 
     @Test
+    void secondCopiesCostNoRecords(TwoBrokers brokers) {
+        SecondCopiesScenario.run(brokers.catalogue(), brokers.create(TopicSpec.named("uploaded-twice", 1)));
+    }
+
+    @Test
     void retentionByTimeDeletesTheOldestSegments(TwoBrokers brokers) {
         TieredTopic topic = brokers.create(TopicSpec.named("limited-time", 1, 2));
         long now = System.currentTimeMillis();

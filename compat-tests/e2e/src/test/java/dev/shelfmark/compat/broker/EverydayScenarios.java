@@ -45,6 +45,11 @@ abstract class EverydayScenarios extends KafkaScenarios {
         ledger.verify();
     }
 
+    @Test
+    void secondCopiesCostNoRecords() {
+        SecondCopiesScenario.run(shared.catalogue(), shared.create(TopicSpec.named("uploaded-twice", 1)));
+    }
+
     /** Before 4.3.2, a restarted leader never asks for the highest tiered offset while copying is disabled. */
     @Test
     void segmentsExpireWhileCopyingIsDisabled() {

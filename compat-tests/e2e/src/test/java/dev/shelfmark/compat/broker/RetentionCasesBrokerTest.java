@@ -7,27 +7,22 @@ import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
 import dev.shelfmark.compat.harness.WriteFault;
+import dev.shelfmark.compat.remote.StorageControl;
 import dev.shelfmark.compat.remote.StoragePoint;
 import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.store.SegmentState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.ElectionType;
-import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
@@ -69,13 +64,13 @@ final class RetentionCasesBrokerTest {
     @MethodSource("kafkas")
     void retentionGivesUpExactlyWhatTheLimitRequires(KafkaDistribution kafka) {
         try (Cases cases = new Cases(kafka, builder -> builder.brokers(2))) {
-            List<Log> racing = new ArrayList<>();
+            List<IdleLog> racing = new ArrayList<>();
             for (int i = 0; i < RACING_TOPICS; i++) {
                 racing.add(cases.inBothTiersAndWithinItsLimit("racing-" + i));
             }
-            Log uncopied = cases.inBothTiersAndWithinItsLimit("uncopied");
+            IdleLog uncopied = cases.inBothTiersAndWithinItsLimit("uncopied");
             uncopied.topic.configure("remote.log.copy.disable", "true");
-            Log readOnly = cases.readOnlyAndFarFromItsLimit("read-only");
+            IdleLog readOnly = cases.readOnlyAndFarFromItsLimit("read-only");
             cases.broker.leaveStrayLog(new TopicPartition("stray-low", 0), 0);
             cases.broker.leaveStrayLog(new TopicPartition("stray-high", 0), RECORDS / 2);
 
@@ -83,18 +78,21 @@ final class RetentionCasesBrokerTest {
             cases.theStorageRefusesDeletions();
             cases.theMetricBelongsToAStrayLog();
             cases.theDatabaseRefusesUpdates();
+            cases.theLeaderNeverLearnsOfAnUpload();
+            cases.theAnswerToAnUploadIsLost();
             cases.aKillSetsTheLogStartBack();
+            cases.aKillPrecedesTheDeletionOfACopy();
             cases.restartWithoutAFollowersPoll();
             cases.aSegmentLiesWithinAnother();
 
-            for (Log log : racing) {
+            for (IdleLog log : racing) {
                 log.assertStartsAt(0);
                 log.limitToSegmentsFrom(2);
                 log.awaitNoRowsBefore(2);
             }
             cases.copyingIsDisabled(uncopied);
-            readOnly.expireTheOldRecords();
-            readOnly.expireEverything();
+            expireTheOldRecords(readOnly);
+            expireEverything(readOnly);
 
             cases.aFollowerIsElectedWhileCopyingIsDisabled();
             cases.uncleanElectionsAbandonSegments();
@@ -106,7 +104,7 @@ final class RetentionCasesBrokerTest {
         UnaryOperator<TestCluster.Builder> unprotected =
                 builder -> builder.brokerConfig("rlmm.config.retention.protection.enable", "false");
         try (Cases cases = new Cases(KafkaDistribution.locate(), unprotected)) {
-            Log log = cases.onlyTiered("orders");
+            IdleLog log = cases.onlyTiered("orders");
             assertThat(cases.check().exits(0).output().lines())
                     .anySatisfy(line -> assertThat(line).startsWith("note:").contains("retention.protection.enable"));
             cases.broker.storage().failAt(StoragePoint.BEFORE_DELETE);
@@ -128,14 +126,14 @@ final class RetentionCasesBrokerTest {
             try (Ledger ledger = new Ledger(topic, 0)) {
                 ledger.write(RECORDS);
                 topic.awaitTiered(0);
-                Log log = new Log(cases.catalogue, topic);
+                IdleLog log = new IdleLog(cases.catalogue, topic);
 
                 cases.cluster.restart(cases.broker);
 
                 // This shows that the change works, and that retention has run since the start.
                 TieredTopic empty = cases.cluster.create(TopicSpec.named("empty", 1));
-                Log unfinished = new Log(cases.catalogue, empty);
-                unfinished.write(new MetadataEvent.AddSegment(copyOf(log.segments.get(0), 0)));
+                IdleLog unfinished = new IdleLog(cases.catalogue, empty);
+                unfinished.write(new MetadataEvent.AddSegment(log.copyOf(0, 0)));
                 eventually(
                         "the unfinished upload to go",
                         () -> assertThat(unfinished.liveRows()).isEmpty());
@@ -145,16 +143,17 @@ final class RetentionCasesBrokerTest {
         }
     }
 
-    private static SegmentRecord copyOf(SegmentRecord segment, int fewerRecords) {
-        return SegmentRecord.builder(
-                        UUID.randomUUID(),
-                        segment.startOffset(),
-                        segment.endOffset() - fewerRecords,
-                        segment.leaderEpochs())
-                .state(SegmentState.COPY_SEGMENT_STARTED)
-                .maxTimestampMs(segment.maxTimestampMs())
-                .sizeInBytes(segment.sizeInBytes())
-                .build();
+    private static void expireTheOldRecords(IdleLog log) {
+        log.topic.configure("retention.ms", Long.toString(RETENTION.toMillis()));
+        log.awaitNoRowsBefore((int) log.segments.stream()
+                .filter(row -> row.endOffset() < RECORDS / 2)
+                .count());
+    }
+
+    private static void expireEverything(IdleLog log) {
+        log.topic.configure("retention.ms", "1000");
+        log.topic.await(0, "empty", now -> now.start() == RECORDS);
+        eventually("all segments to go", () -> assertThat(log.liveRows()).isEmpty());
     }
 
     /** A cluster on which the cases run one after the other. Most need only its first broker. */
@@ -180,20 +179,20 @@ final class RetentionCasesBrokerTest {
             this.broker = cluster.broker(1);
         }
 
-        Log onlyTiered(String name) {
+        IdleLog onlyTiered(String name) {
             TieredTopic topic = filled(TopicSpec.named(name, 1));
             topic.awaitTiered(0);
-            return new Log(catalogue, topic);
+            return new IdleLog(catalogue, topic);
         }
 
-        Log inBothTiers(String name) {
+        IdleLog inBothTiers(String name) {
             return inBothTiers(TopicSpec.named(name, 1));
         }
 
-        private Log inBothTiers(TopicSpec spec) {
+        private IdleLog inBothTiers(TopicSpec spec) {
             TieredTopic topic = filled(spec.with("local.retention.bytes", "-2"));
             awaitUploads(topic);
-            return new Log(catalogue, topic);
+            return new IdleLog(catalogue, topic);
         }
 
         private static void awaitUploads(TieredTopic topic) {
@@ -202,18 +201,18 @@ final class RetentionCasesBrokerTest {
         }
 
         /** The first half of the records is older than {@link #RETENTION}. */
-        private Log halfOld(String name) {
+        private IdleLog halfOld(String name) {
             TieredTopic topic = cluster.create(kafka.suiting(TopicSpec.named(name, 1)));
             try (Ledger ledger = new Ledger(topic, 0)) {
                 long old = System.currentTimeMillis() - RETENTION.plusDays(10).toMillis();
                 ledger.write(RECORDS / 2, old).write(RECORDS / 2);
             }
             topic.awaitTiered(0);
-            return new Log(catalogue, topic);
+            return new IdleLog(catalogue, topic);
         }
 
-        Log readOnlyAndFarFromItsLimit(String name) {
-            Log log = halfOld(name);
+        IdleLog readOnlyAndFarFromItsLimit(String name) {
+            IdleLog log = halfOld(name);
             log.topic.configure("local.retention.bytes", "-2");
             log.topic.configure("retention.bytes", Long.toString(1L << 40));
             log.topic.configure("remote.log.copy.disable", "true");
@@ -221,8 +220,8 @@ final class RetentionCasesBrokerTest {
         }
 
         /** Such a log exceeds its limit only if its segments count twice. */
-        Log inBothTiersAndWithinItsLimit(String name) {
-            Log log = inBothTiers(name);
+        IdleLog inBothTiersAndWithinItsLimit(String name) {
+            IdleLog log = inBothTiers(name);
             log.topic.configure("retention.bytes", Long.toString(log.bytesFrom(0) * 4 / 3));
             return log;
         }
@@ -240,7 +239,7 @@ final class RetentionCasesBrokerTest {
         }
 
         void oneUploadCannotBeDeleted() {
-            Log log = halfOld("locked");
+            IdleLog log = halfOld("locked");
             broker.storage().of("locked").lockNextUpload();
             write(log.topic, RECORDS / 8);
             log.topic.awaitTiered(0);
@@ -248,14 +247,14 @@ final class RetentionCasesBrokerTest {
                 log.awaitFailedCycles();
             }
 
-            log.expireTheOldRecords();
+            expireTheOldRecords(log);
 
             assertThat(log.liveRows()).filteredOn(row -> !row.finished()).hasSize(1);
         }
 
         /** The broker has started with these stray logs, so it never shows the metrics of the new topics. */
         void theMetricBelongsToAStrayLog() {
-            for (Log log : List.of(onlyTiered("stray-low"), onlyTiered("stray-high"))) {
+            for (IdleLog log : List.of(onlyTiered("stray-low"), onlyTiered("stray-high"))) {
                 broker.storage().failAt(StoragePoint.BEFORE_DELETE);
                 log.limitToSegmentsFrom(2);
                 log.awaitFailedCycles();
@@ -274,7 +273,7 @@ final class RetentionCasesBrokerTest {
         }
 
         void aFollowerIsElectedWhileCopyingIsDisabled() {
-            Log log = inBothTiers(TopicSpec.named("elected", 1, 2));
+            IdleLog log = inBothTiers(TopicSpec.named("elected", 1, 2));
             log.topic.configure("remote.log.copy.disable", "true");
             log.topic.lead(0, 2, List.of(2, 1));
 
@@ -288,7 +287,7 @@ final class RetentionCasesBrokerTest {
         }
 
         void uncleanElectionsAbandonSegments() {
-            Log original = inBothTiers(TopicSpec.named("diverged", 1, 2));
+            IdleLog original = inBothTiers(TopicSpec.named("diverged", 1, 2));
             TieredTopic topic = original.topic;
             Set<SegmentRecord> abandoned = new HashSet<>();
             for (Broker stale : List.of(cluster.broker(2), broker)) {
@@ -305,7 +304,7 @@ final class RetentionCasesBrokerTest {
                 write(topic, RECORDS / 4);
                 awaitUploads(topic);
             }
-            Log log = new Log(catalogue, topic, abandoned);
+            IdleLog log = new IdleLog(catalogue, topic, abandoned);
             assertThat(abandoned).hasSizeGreaterThan(3);
 
             broker.storage().failAt(StoragePoint.BEFORE_DELETE);
@@ -332,10 +331,10 @@ final class RetentionCasesBrokerTest {
         }
 
         void theStorageRefusesDeletions() {
-            Log limited = onlyTiered("limited");
-            Log cut = onlyTiered("cut");
-            Log turnedOff = inBothTiers("turned-off");
-            Log shrunk = inBothTiers("shrunk");
+            IdleLog limited = onlyTiered("limited");
+            IdleLog cut = onlyTiered("cut");
+            IdleLog turnedOff = inBothTiers("turned-off");
+            IdleLog shrunk = inBothTiers("shrunk");
             Set<String> oldObjects = turnedOff.topic.remoteSegments(0);
             broker.storage().failAt(StoragePoint.BEFORE_DELETE);
 
@@ -372,7 +371,7 @@ final class RetentionCasesBrokerTest {
             turnedOff.assertStartsAt(0);
         }
 
-        private void turnOffAndOn(Log log) {
+        private void turnOffAndOn(IdleLog log) {
             log.topic.configure("remote.log.delete.on.disable", "true");
             log.topic.configure("remote.storage.enable", "false");
             eventually(
@@ -388,8 +387,8 @@ final class RetentionCasesBrokerTest {
         }
 
         void theDatabaseRefusesUpdates() {
-            Log log = onlyTiered("unrecorded");
-            Log cut = onlyTiered("cut-unrecorded");
+            IdleLog log = onlyTiered("unrecorded");
+            IdleLog cut = onlyTiered("cut-unrecorded");
             WriteFault.Injection lock = catalogue.inject(WriteFault.LOCKED);
             try (lock) {
                 cut.deleteRecordsBefore(8);
@@ -409,12 +408,12 @@ final class RetentionCasesBrokerTest {
         }
 
         void aKillSetsTheLogStartBack() {
-            Log cut = onlyTiered("killed-cut");
+            IdleLog cut = onlyTiered("killed-cut");
             TieredTopic topic = cluster.create(kafka.suiting(TopicSpec.named("killed-limited", 1)));
             try (Ledger ledger = new Ledger(topic, 0)) {
                 ledger.write(RECORDS);
                 topic.awaitTiered(0);
-                Log limited = new Log(catalogue, topic);
+                IdleLog limited = new IdleLog(catalogue, topic);
                 broker.storage().failAt(StoragePoint.BEFORE_DELETE);
                 cut.deleteRecordsBefore(8);
                 limited.limitToSegmentsFrom(4);
@@ -435,6 +434,35 @@ final class RetentionCasesBrokerTest {
             cut.awaitNoRowsBefore(12);
         }
 
+        /** One copy has a hole behind it, and another straddles the log start offset. Neither may become the log's start. */
+        void aKillPrecedesTheDeletionOfACopy() {
+            IdleLog straddled = onlyTiered("straddled");
+            TieredTopic topic = cluster.create(kafka.suiting(TopicSpec.named("stranded", 1)));
+            try (Ledger ledger = new Ledger(topic, 0)) {
+                ledger.write(RECORDS);
+                topic.awaitTiered(0);
+                IdleLog stranded = new IdleLog(catalogue, topic);
+                List<IdleLog> logs = List.of(stranded, straddled);
+                logs.forEach(log -> log.limitToSegmentsFrom(4));
+                logs.forEach(log -> log.awaitNoRowsBefore(4));
+
+                // The rows are added afterwards, so that the kill need not hit the moment between two cycles.
+                broker.kill();
+                stranded.addFinished(stranded.copyOf(1, 0));
+                straddled.addFinished(straddled.copyOf(3, 5));
+                // Kafka would find the right offset by luck if the rows went before its copy task first ran.
+                broker.storage().failAt(StoragePoint.BEFORE_DELETE);
+                broker.start();
+                cluster.awaitUp(broker);
+                logs.forEach(log -> log.topic.await(0, "back at its start", now -> now.start() >= log.startOf(4)));
+                stranded.awaitFailedCycles();
+                broker.storage().release(StoragePoint.BEFORE_DELETE);
+
+                logs.forEach(log -> log.awaitNoRowsBefore(4));
+                ledger.verify(topic.offsets(0).start(), "read_uncommitted");
+            }
+        }
+
         /** A starting broker may follow its partitions for a moment, and would then learn the highest offsets from its polls. */
         void restartWithoutAFollowersPoll() {
             broker.stop();
@@ -444,19 +472,61 @@ final class RetentionCasesBrokerTest {
             catalogue.resume();
         }
 
-        /** Both segments count, as with Kafka's own manager, so the limit costs one segment more. */
+        /** A replaced leader has closed and uploaded the segment that is still active here. */
+        void theLeaderNeverLearnsOfAnUpload() {
+            IdleLog log = onlyTiered("unnoticed");
+            int bytes = Math.toIntExact(RetentionBySizeBrokerTest.localBytes(log.topic));
+            log.addFinished(log.upload(log.topic.offsets(0).localStart(), RECORDS - 1, bytes));
+            log.refreshTheLeadersCache();
+
+            log.shortenExactlyTo(2);
+
+            expireEverything(log);
+        }
+
+        /** The test commits the end of an upload in the broker's place, and the broker only sees its own attempt fail. */
+        void theAnswerToAnUploadIsLost() {
+            StorageControl storage = broker.storage().of("unanswered");
+            TieredTopic topic = inBothTiers("unanswered").topic;
+            storage.pauseAt(StoragePoint.AFTER_COPY);
+            write(topic, RECORDS / 8);
+            eventually(
+                    "an upload",
+                    () -> assertThat(storage.reached(StoragePoint.AFTER_COPY)).isTrue());
+            IdleLog log = new IdleLog(catalogue, topic);
+            long lowestLimit = RetentionBySizeBrokerTest.localBytes(topic)
+                    - log.segments.get(0).sizeInBytes()
+                    + 1;
+            topic.configure("retention.bytes", Long.toString(lowestLimit));
+            SegmentRecord unanswered = log.segments.get(log.segments.size() - 1);
+
+            log.finish(unanswered);
+            catalogue.stop();
+            storage.release(StoragePoint.AFTER_COPY);
+            eventually(
+                    "the upload to fail",
+                    () -> assertThat(broker.logLines("Error occurred while copying log segments"))
+                            .anyMatch(line -> line.contains(topic.name())));
+            catalogue.resume();
+            awaitUploads(topic);
+
+            assertThat(log.liveRows())
+                    .filteredOn(row -> row.finished() && row.startOffset() == unanswered.startOffset())
+                    .hasSize(2);
+            log.assertStartsAt(0);
+            Set<SegmentRecord> surplus = log.liveRows().stream()
+                    .filter(row -> !row.finished() || row.segmentId().equals(unanswered.segmentId()))
+                    .collect(Collectors.toSet());
+            new IdleLog(catalogue, topic, surplus).shortenExactlyTo(2);
+        }
+
         void aSegmentLiesWithinAnother() {
-            Log log = onlyTiered("nested");
-            SegmentRecord inner = copyOf(log.segments.get(10), 1).toBuilder()
-                    .sizeInBytes(log.segments.get(4).sizeInBytes())
-                    .build();
-            log.write(new MetadataEvent.AddSegment(inner));
-            log.write(
-                    new MetadataEvent.UpdateSegment(inner.segmentId(), SegmentState.COPY_SEGMENT_FINISHED, null, 1, 0));
+            IdleLog log = onlyTiered("nested");
+            SegmentRecord outer = log.segments.get(10);
+            log.addFinished(log.upload(outer.startOffset(), outer.endOffset() - 1, outer.sizeInBytes() - 1));
+            log.refreshTheLeadersCache();
 
-            log.limitToSegmentsFrom(4);
-
-            log.awaitNoRowsBefore(5);
+            log.shortenExactlyTo(4);
 
             // Retention must keep up when more records arrive, and pass both segments.
             try (Ledger ledger = new Ledger(log.topic, 0)) {
@@ -466,11 +536,11 @@ final class RetentionCasesBrokerTest {
                     "the log to shrink to its limit again",
                     () -> assertThat(log.liveRows())
                             .noneMatch(row -> row.startOffset() < RECORDS)
-                            .hasSizeBetween(log.segments.size() - 6, log.segments.size() - 2));
+                            .hasSizeBetween(log.segments.size() - 7, log.segments.size() - 2));
         }
 
         /** Before 4.3.2, the restarted leader has never learned the highest tiered offset. */
-        void copyingIsDisabled(Log log) {
+        void copyingIsDisabled(IdleLog log) {
             log.assertStartsAt(0);
             if (kafka.isBefore("4.3") || kafka.version().matches("4\\.3\\.[01]")) {
                 eventually(
@@ -498,99 +568,6 @@ final class RetentionCasesBrokerTest {
         public void close() {
             cluster.close();
             catalogue.close();
-        }
-    }
-
-    /** A partition that nobody writes to any more. Its methods name a segment by its position among the original ones. */
-    private static final class Log {
-        private final JdbcCatalogue catalogue;
-        private final TieredTopic topic;
-        private final List<SegmentRecord> segments;
-
-        Log(JdbcCatalogue catalogue, TieredTopic topic) {
-            this(catalogue, topic, Set.of());
-        }
-
-        Log(JdbcCatalogue catalogue, TieredTopic topic, Set<SegmentRecord> abandoned) {
-            this.catalogue = catalogue;
-            this.topic = topic;
-            this.segments =
-                    liveRows().stream().filter(row -> !abandoned.contains(row)).toList();
-        }
-
-        List<SegmentRecord> liveRows() {
-            return catalogue.records(topic.cluster().clusterId(), topic.id(), 0).stream()
-                    .filter(row -> row.state().live())
-                    .sorted(Comparator.comparingLong(SegmentRecord::startOffset))
-                    .toList();
-        }
-
-        void write(MetadataEvent event) {
-            catalogue.write(
-                    topic.cluster().clusterId(), new TopicIdPartition(topic.id(), topic.partition(0)), List.of(event));
-        }
-
-        long startOf(int segment) {
-            return segments.get(segment).startOffset();
-        }
-
-        long bytesFrom(int segment) {
-            Broker broker = topic.leader(0);
-            long active = Collections.max(broker.baseOffsets(topic.partition(0)));
-            Path file = broker.data().resolve(String.format(Locale.ROOT, "%s/%020d.log", topic.partition(0), active));
-            return file.toFile().length()
-                    + segments.stream()
-                            .skip(segment)
-                            .mapToLong(SegmentRecord::sizeInBytes)
-                            .sum();
-        }
-
-        void limitToSegmentsFrom(int segment) {
-            topic.configure("retention.bytes", Long.toString(bytesFrom(segment)));
-        }
-
-        void expireTheOldRecords() {
-            topic.configure("retention.ms", Long.toString(RETENTION.toMillis()));
-            awaitNoRowsBefore((int) segments.stream()
-                    .filter(row -> row.endOffset() < RECORDS / 2)
-                    .count());
-        }
-
-        void expireEverything() {
-            topic.configure("retention.ms", "1000");
-            topic.await(0, "empty", now -> now.start() == RECORDS);
-            eventually("all segments to go", () -> assertThat(liveRows()).isEmpty());
-        }
-
-        void deleteRecordsBefore(int segment) {
-            var before = Map.of(topic.partition(0), RecordsToDelete.beforeOffset(startOf(segment)));
-            Kafka.answer(topic.cluster().admin().deleteRecords(before).all(), "deleting records");
-        }
-
-        /** With Kafka's own manager, each of these cycles would move the log start offset further. */
-        void awaitFailedCycles() {
-            int before = failedCycles();
-            eventually(
-                    "four more cycles to fail", () -> assertThat(failedCycles()).isGreaterThanOrEqualTo(before + 4));
-        }
-
-        private int failedCycles() {
-            return topic.leader(0)
-                    .logLines(":" + topic.partition(0) + " received error")
-                    .size();
-        }
-
-        void assertStartsAt(int segment) {
-            assertThat(topic.offsets(0).start())
-                    .as("the log start of %s", topic.name())
-                    .isEqualTo(startOf(segment));
-        }
-
-        void awaitNoRowsBefore(int segment) {
-            eventually(
-                    "the expired segments of " + topic.name() + " to go",
-                    () -> assertThat(liveRows()).noneMatch(row -> row.endOffset() < startOf(segment)));
-            assertStartsAt(segment);
         }
     }
 }

@@ -53,6 +53,10 @@ final class TwoBrokers implements AutoCloseable {
         return cluster;
     }
 
+    CatalogueServer catalogue() {
+        return catalogue;
+    }
+
     Broker broker(int id) {
         return cluster.broker(id);
     }

@@ -8,6 +8,8 @@ import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
 import dev.shelfmark.compat.broker.catalogue.DynamoDbCatalogue;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.store.SegmentRecord;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -16,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.MatchResult;
@@ -24,9 +27,18 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.server.log.remote.metadata.storage.RemoteLogMetadataTopicPartitioner;
+import org.apache.kafka.server.log.remote.metadata.storage.serialization.RemoteLogMetadataSerde;
+import org.apache.kafka.server.log.remote.storage.RemoteLogMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -111,6 +123,8 @@ final class UntidyMigrationBrokerTest {
 
         void run() {
             TieredTopic forgotten = forgetTheFirstSegments();
+            TieredTopic uploadedTwice = create(TopicSpec.named("uploaded-twice", 1));
+            write(uploadedTwice);
             TieredTopic offBefore = tierAndKeepOnDisk("off-before");
             TieredTopic offMeanwhile = tierAndKeepOnDisk("off-meanwhile");
             TieredTopic offAndOn = tierAndKeepOnDisk("off-and-on");
@@ -127,10 +141,13 @@ final class UntidyMigrationBrokerTest {
             shelfmark("migrate --import-only").exits(0);
 
             turnOff(offMeanwhile);
+            SecondCopiesScenario secondCopies = addCopiesToTheMetadataTopic(uploadedTwice);
             cluster.broker(1).useCatalogue(MigrationBrokerTest.withPlugin(catalogue, TestCluster.KAFKAS_CATALOGUE));
             cluster.restart(cluster.broker(1));
             forgotten.awaitTiered(0);
+            secondCopies.assertRetentionIsExact();
             shelfmark("migrate --yes --deadline 5m").exits(0);
+            secondCopies.awaitDeletionOfTheCopies();
 
             Stream.of(offBefore, offMeanwhile, offAndOn).forEach(this::turnOnAndReadFromTheBucket);
             keepTheForgottenObjects(forgotten);
@@ -206,6 +223,31 @@ final class UntidyMigrationBrokerTest {
             cluster.restart(cluster.broker(1));
             topic.await(0, "cut off", now -> now.start() == forgottenRecords);
             return topic;
+        }
+
+        private SecondCopiesScenario addCopiesToTheMetadataTopic(TieredTopic imported) {
+            IdleLog log = new IdleLog(catalogue, imported);
+            SecondCopiesScenario scenario = new SecondCopiesScenario(log);
+            int partition = new RemoteLogMetadataTopicPartitioner(3).metadataPartition(log.partition());
+            Map<String, Object> settings = new HashMap<>(cluster.clientSettings());
+            try (var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+                for (SegmentRecord copy : scenario.copies()) {
+                    RemoteLogSegmentMetadata started = KafkaMapping.segment(log.partition(), copy);
+                    var finished = new RemoteLogSegmentMetadataUpdate(
+                            started.remoteLogSegmentId(),
+                            System.currentTimeMillis(),
+                            Optional.empty(),
+                            RemoteLogSegmentState.COPY_SEGMENT_FINISHED,
+                            1);
+                    for (RemoteLogMetadata event : List.of(started, finished)) {
+                        byte[] value = new RemoteLogMetadataSerde().serialize(event);
+                        Kafka.answer(
+                                producer.send(new ProducerRecord<>("__remote_log_metadata", partition, null, value)),
+                                "recording a second copy");
+                    }
+                }
+            }
+            return scenario;
         }
 
         private TieredTopic tierAndKeepOnDisk(String name) {
