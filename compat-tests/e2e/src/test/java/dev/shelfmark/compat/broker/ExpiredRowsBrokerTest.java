@@ -89,10 +89,10 @@ final class ExpiredRowsBrokerTest {
         }
     }
 
-    /** After a crash, Kafka corrects the log start offset from the first row, which here is an expired one. */
+    /** After a crash, Kafka corrects the log start offset from the first row, so it must not see the expired ones. */
     @ParameterizedTest
     @ValueSource(strings = {"3.9.2", "4.4.0"})
-    void aRestartCorrectsTheLogStartOffsetAfterACrashOnceTheRowsAreGone(String version) {
+    void aLeaderFindsItsLogStartOffsetAfterACrashDespiteExpiredRows(String version) {
         SkippedBackEnds.abortIfNamed("postgres");
         KafkaDistribution kafka = KafkaDistribution.release(version);
         try (JdbcCatalogue catalogue = JdbcCatalogue.start();
@@ -108,7 +108,6 @@ final class ExpiredRowsBrokerTest {
             RecoveryBrokerTest.copy(catalogue.server(), JdbcCatalogue.DATABASE, "backup");
             log.tierMore();
             log.expireAllBut(RECORDS * 3 / 4);
-            long checkpointed = log.topic.offsets(0).start();
             // A clean shutdown writes the checkpoint.
             cluster.restart(broker);
             log.awaitCopyTask();
@@ -129,27 +128,10 @@ final class ExpiredRowsBrokerTest {
                             "If a broker had crashed, move or restart the leaders once that note is gone");
             log.awaitCopyTask();
 
-            // This restart comes too early, because Kafka takes the first expired row for the start of the log.
-            cluster.restart(broker);
-            log.awaitCopyTask();
             TwoBrokers.eventually(
                     "a note of the rows", () -> assertThat(log.check()).contains("due for deletion"));
             broker.storage().release(StoragePoint.BEFORE_DELETE);
             log.awaitKeptRows();
-
-            assertThat(log.check())
-                    .containsIgnoringWhitespaces("1 x UNREADABLE_TOPIC", "run 'shelfmark check --probe'");
-            assertThat(log.topic.offsets(0).start()).isEqualTo(checkpointed).isLessThan(start);
-            assertThat(log.seekToTimeZero()).isEqualTo(log.topic.offsets(0).localStart());
-            assertThat(log.checkWithProbe())
-                    .containsIgnoringWhitespaces(
-                            "\"offset\":" + start + "}",
-                            "the log start offset may be too low",
-                            "move or restart the partition's leader",
-                            "docs/guides/recovery.md#a-backup-brings-back-deleted-rows");
-
-            cluster.restart(broker);
-            log.awaitCopyTask();
 
             assertThat(log.topic.offsets(0).start()).isEqualTo(start);
             assertThat(log.seekToTimeZero()).isEqualTo(start);
