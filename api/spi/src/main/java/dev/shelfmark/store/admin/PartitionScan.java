@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads many partitions in batches, called <em>sets</em>, so that the number of requests depends on the number of rows
  * rather than the number of partitions. One set is in memory at a time. Methods fail like those of the listing.
+ *
+ * <p>A broker's sets leave a damaged partition out, whereas a scan identifies the damaged row and shows all the others.
  */
 public final class PartitionScan {
 
