@@ -114,6 +114,29 @@ final class ObservabilityBrokerTest {
         }
     }
 
+    /** Without idle records, a broker waits for half a minute after its start, which is long for the shortened rules. */
+    @Test
+    void aWaitForTheControllerFiresAWarningThatEndsByItself() throws Exception {
+        SkippedBackEnds.abortIfNamed("postgres");
+        Prometheus.abortIfMissing();
+        Prometheus.Signal warning = new Prometheus.Signal("ShelfmarkCallsFail", "", "");
+        int exporter = Ports.free();
+        try (JdbcCatalogue catalogue = JdbcCatalogue.start();
+                TestCluster cluster = TestCluster.builder()
+                        .catalogue(catalogue.brokerProperties())
+                        .brokerConfig("metadata.max.idle.interval.ms", "0")
+                        .startAfter(catalogue::register);
+                Prometheus prometheus = Prometheus.start(directory, RULES, List.of(exporter))) {
+            attach(cluster.broker(1), exporter);
+
+            cluster.create(TopicSpec.named("quiet", 1));
+
+            eventually("the warning", () -> assertThat(prometheus.firing()).contains(warning));
+            StaleLeaderBrokerTest.awaitReport(cluster.broker(1), "cannot tell whether it is cut off");
+            eventually("its end", () -> assertThat(prometheus.firing()).doesNotContain(warning));
+        }
+    }
+
     private static void assertAlertsOnKafkasCounters(
             TestCluster cluster, KafkaDistribution kafka, Prometheus prometheus) {
         List<TieredTopic> topics = Stream.of("denied", "slow", "kept")
