@@ -224,9 +224,8 @@ public final class SegmentCatalogue {
 
     private PartitionIndex indexWithHighestOffsets(PartitionKey key, Supplier<PartitionIndex> summary) {
         if (led.containsKey(key)) {
-            // If the answer is too low, a leader uploads segments again, counts them twice, and deletes too much. So we
-            // do not rely on the summary alone. This costs nothing extra, because the first retention cycle loads the
-            // partition anyway.
+            // If the answer is too low, a leader uploads segments again, so we do not rely on the summary alone. This
+            // costs nothing extra, because the first retention cycle loads the partition anyway.
             return fullIndex(key);
         }
         PartitionGuard.Check check = guard.beforeRead(key);

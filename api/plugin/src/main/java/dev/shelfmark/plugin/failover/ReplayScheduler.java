@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>Only the leader replays uploads. A follower would race with a leader that uploads the same offsets again, and
- *       retention would count both copies.
+ *       the catalogue would keep both copies.
  *   <li>The broker that deleted a whole partition replays the deletion, because no other journal has it.
  *   <li>If Kafka's deletion was interrupted, its deletion mark is lifted by the broker that set it, or by a leader that
  *       needs the partition again.
