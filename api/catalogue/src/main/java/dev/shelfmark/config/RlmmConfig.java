@@ -176,7 +176,7 @@ public final class RlmmConfig {
                         BOOLEAN,
                         true,
                         LOW,
-                        "Whether the plugin leaves segments out of the lists that Kafka's retention gets, so that `retention.bytes` deletes no more than it should, for example while deletions fail. If this is false, retention gets its lists unchanged, as with Kafka's own manager, and `shelfmark check` prints a note. Restoring a database backup can then lose records, unless you first lift `retention.bytes` (docs/guides/recovery.md). A leader that is cut off from Kafka then goes on deleting, too.")
+                        "Whether the plugin leaves segments out of the lists that Kafka's retention gets, so that `retention.bytes` deletes no more than it should, for example while deletions fail. If this is false, retention gets its lists unchanged, as with Kafka's own manager, the copy task sees the copies of expired records too, and `shelfmark check` prints a note. Restoring a database backup can then lose records, unless you first lift `retention.bytes` (docs/guides/recovery.md). A leader that is cut off from Kafka then goes on deleting, too.")
                 .define(
                         MIGRATION_LEASE_MS,
                         LONG,

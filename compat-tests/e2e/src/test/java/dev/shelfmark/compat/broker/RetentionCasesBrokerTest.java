@@ -434,7 +434,10 @@ final class RetentionCasesBrokerTest {
             cut.awaitNoRowsBefore(12);
         }
 
-        /** One copy has a hole behind it, and another straddles the log start offset. Neither may become the log's start. */
+        /**
+         * A copy with a hole behind it must not become the log's start. One that straddles the first leader epoch does,
+         * because it might hold live records, and the next expiry moves the log on.
+         */
         void aKillPrecedesTheDeletionOfACopy() {
             IdleLog straddled = onlyTiered("straddled");
             TieredTopic topic = cluster.create(kafka.suiting(TopicSpec.named("stranded", 1)));
@@ -454,11 +457,14 @@ final class RetentionCasesBrokerTest {
                 broker.storage().failAt(StoragePoint.BEFORE_DELETE);
                 broker.start();
                 cluster.awaitUp(broker);
-                logs.forEach(log -> log.topic.await(0, "back at its start", now -> now.start() >= log.startOf(4)));
+                topic.await(0, "back at its start", now -> now.start() >= stranded.startOf(4));
+                straddled.topic.await(0, "at the copy", now -> now.start() == straddled.startOf(3) + 5);
                 stranded.awaitFailedCycles();
                 broker.storage().release(StoragePoint.BEFORE_DELETE);
 
-                logs.forEach(log -> log.awaitNoRowsBefore(4));
+                stranded.awaitNoRowsBefore(4);
+                straddled.limitToSegmentsFrom(6);
+                straddled.awaitNoRowsBefore(6);
                 ledger.verify(topic.offsets(0).start(), "read_uncommitted");
             }
         }

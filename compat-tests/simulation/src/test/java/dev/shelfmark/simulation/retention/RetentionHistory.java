@@ -107,7 +107,7 @@ final class RetentionHistory implements AutoCloseable {
 
     private void step() throws Exception {
         log.nowMs += random.nextInt(10);
-        switch (random.nextInt(24)) {
+        switch (random.nextInt(25)) {
             case 0, 1, 2, 3, 4 -> produce();
             case 5, 6, 7 -> copy(true);
             case 8 -> uploadsOfAReplacedLeader().forEach(log::add);
@@ -118,6 +118,7 @@ final class RetentionHistory implements AutoCloseable {
             case 14 -> restartLeader();
             case 15 -> changeLimits();
             case 16, 17 -> expire(random.nextInt(4));
+            case 18 -> electReplicaWithLostEpochs();
             default -> expire(NO_FAILURE);
         }
     }
@@ -230,6 +231,27 @@ final class RetentionHistory implements AutoCloseable {
         log.isStartReadEarly = false;
     }
 
+    /**
+     * A replica that has lost its file of leader epochs knows only the epochs on its disk. That looks like a kill after
+     * an expiry, but the earlier records are still wanted. We only ask where its copy task would start the log, and then
+     * give the epochs back.
+     */
+    private void electReplicaWithLostEpochs() throws RemoteStorageException {
+        follower.askForHighestOffset("follower");
+        follower.dropLocalSegments();
+        elect();
+        copy(true);
+        log.recoveredEpochsStart = leader.segments.first();
+        notes.add("lost epochs: " + log + ", on disk " + leader.segments);
+        if (LongStream.range(log.start, Math.max(log.epochFileStart, log.recoveredEpochsStart))
+                .noneMatch(offset -> log.holding(offset).isEmpty())) {
+            assertThat(leader.real.findLogStart())
+                    .as("the log start offset after the loss of the epochs")
+                    .isLessThanOrEqualTo(Math.max(log.start, leader.rehearsal.findLogStart()));
+        }
+        log.recoveredEpochsStart = 0;
+    }
+
     private void expireWhileRowsArrive() throws Exception {
         log.arriving.addAll(uploadsOfAReplacedLeader());
         // If only one of the two runs met such a row, their clean-up cycles would get out of step.
@@ -269,10 +291,11 @@ final class RetentionHistory implements AutoCloseable {
     }
 
     private long bytesThatMayCountWrongly(long highestTiered) {
-        // An epoch's list cannot show that a late row repeats the records of another epoch.
+        // An epoch's list cannot show that a late row repeats the records of another epoch. That row's successor may
+        // then be chosen too, although it overlaps a segment that has been counted.
         long lateRows = log.arriving.stream()
                 .filter(row -> row.segmentLeaderEpochs().size() > 1)
-                .mapToLong(RemoteLogSegmentMetadata::segmentSizeInBytes)
+                .mapToLong(row -> row.segmentSizeInBytes() + LARGEST_SEGMENT)
                 .sum();
         long expiredButOnDisk = Math.max(0, log.start - Math.max(highestTiered + 1, leader.segments.first()));
         return log.unavoidableOverlap(highestTiered) + lateRows + expiredButOnDisk;

@@ -43,6 +43,9 @@ final class TieredLog {
     /** The highest log start offset so far. A kill sets the offset back, but not the file of leader epochs. */
     long epochFileStart;
 
+    /** Where the leader's epochs begin while it has only those that it has recovered from its disk. */
+    long recoveredEpochsStart;
+
     /** Whether the plugin still reads the offset 0 from after a kill, although Kafka's cycle will see the corrected one. */
     boolean isStartReadEarly;
 
@@ -65,7 +68,7 @@ final class TieredLog {
     }
 
     NavigableMap<Integer, Long> epochFile() {
-        return epochsBetween(epochFileStart, end());
+        return epochsBetween(Math.max(epochFileStart, recoveredEpochsStart), end());
     }
 
     private NavigableMap<Integer, Long> epochsBetween(long first, long last) {
