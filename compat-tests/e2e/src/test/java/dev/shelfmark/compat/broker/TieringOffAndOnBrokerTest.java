@@ -111,7 +111,7 @@ final class TieringOffAndOnBrokerTest {
             assertThat(run("check --topic overtaken --age 0s" + brokersAndBucket(topic.cluster()))
                             .exits(1)
                             .output())
-                    .contains("kafka-delete-records.sh", "\"partition\":0,\"offset\":" + afterTheGap + "}");
+                    .contains("--to-offset " + afterTheGap + " ", "repair.md#move-consumers-past-a-gap");
             var before = Map.of(topic.partition(0), RecordsToDelete.beforeOffset(afterTheGap));
             Kafka.answer(topic.cluster().admin().deleteRecords(before).all(), "deleting records");
             ledger.verify(topic.offsets(0).start(), "read_uncommitted");

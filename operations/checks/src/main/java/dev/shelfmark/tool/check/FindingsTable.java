@@ -87,7 +87,6 @@ public final class FindingsTable implements AutoCloseable {
     private final Set<FindingCause> withCommand = EnumSet.noneOf(FindingCause.class);
     private final Set<String> warnings = new TreeSet<>();
     private final List<String> resets = new ArrayList<>();
-    private final List<String> deletions = new ArrayList<>();
     private final List<String> logStarts = new ArrayList<>();
 
     FindingsTable(SessionOptions options, Advice advice, PrintWriter out, ProgressDisplay messages) {
@@ -111,7 +110,6 @@ public final class FindingsTable implements AutoCloseable {
             groups.computeIfAbsent(key, unused -> new ArrayList<>()).add(finding);
             if (movesConsumers(finding) && resets.size() < MAX_RESETS) {
                 resets.add(command(finding));
-                deletions.add(deleteRecordsCommand(finding));
             } else if (finding.action() instanceof Finding.MoveLogStart) {
                 logStarts.add(command(finding));
             }
@@ -151,10 +149,11 @@ public final class FindingsTable implements AutoCloseable {
         return finding.place().topic().matches("[\\w.-]+") ? finding.place().topic() : "TOPIC";
     }
 
-    private static String deleteRecordsCommand(Finding gap) {
+    private static String deleteRecordsCommand(Finding finding) {
         return "kafka-delete-records.sh --bootstrap-server BROKER --offset-json-file <(echo '{\"version\":1,"
-                + "\"partitions\":[{\"topic\":\"" + safeTopic(gap) + "\",\"partition\":"
-                + gap.place().partition() + ",\"offset\":" + (Objects.requireNonNull(gap.endOffset()) + 1) + "}]}')";
+                + "\"partitions\":[{\"topic\":\"" + safeTopic(finding) + "\",\"partition\":"
+                + finding.place().partition() + ",\"offset\":" + (Objects.requireNonNull(finding.endOffset()) + 1)
+                + "}]}')";
     }
 
     private String command(Finding finding) {
@@ -207,10 +206,9 @@ public final class FindingsTable implements AutoCloseable {
                     + " group past it (--wide shows all commands):");
             resets.forEach(command -> messages.line("    " + command));
             messages.line(
-                    "To free all consumers at once, including new ones, you can instead give up the records before"
-                            + " the gap. That cannot be undone, so first make sure that a consumer really fails at the gap,"
-                            + " and look for the missing records on the followers' disks, which this command cannot see:");
-            deletions.forEach(command -> messages.line("    " + command));
+                    "First make sure that a real consumer fails at the gap, and look for the missing records on the"
+                            + " followers' disks, which this command cannot see. For these steps, and for a way to free new"
+                            + " groups too, see docs/guides/repair.md#move-consumers-past-a-gap.");
         }
         warnings.forEach(warning -> messages.warning(warning));
     }

@@ -75,7 +75,11 @@ final class RepairCommandTest extends TieredCluster {
                 .contains("1 x MISSING_OBJECT", "--retire orders")
                 .contains("kafka-consumer-groups.sh", "--topic orders:7 --reset-offsets --to-offset 200")
                 .containsIgnoringWhitespaces("look for the missing records on the followers' disks")
-                .contains("kafka-delete-records.sh", "{\"topic\":\"orders\",\"partition\":7,\"offset\":200}");
+                .contains("docs/guides/repair.md#move-consumers-past-a-gap")
+                .satisfies(
+                        advice -> assertThat(advice.lines().filter(line -> line.contains("--bootstrap-server BROKER")))
+                                .as("the commands for Kafka's tools")
+                                .hasSize(1));
         repair(" --retire orders").exits(1);
         repair(" --retire orders --dry-run").exits(1);
         assertThat(repair(" --retire orders --dry-run --yes").exits(2).err()).contains("either --yes or --dry-run");

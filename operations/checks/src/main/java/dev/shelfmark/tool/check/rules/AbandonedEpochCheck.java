@@ -34,6 +34,9 @@ import org.apache.kafka.common.Uuid;
  * 1, and find nothing. Only the leader knows where an epoch really ended, unless a segment holds both that epoch and a
  * later one. So while the partitions are read, this check collects the epochs whose end is uncertain, and afterwards
  * asks the leaders about all of them together.
+ *
+ * <p>The answer proves no unclean election, because replicas can also disagree about the epoch of offsets that
+ * compaction has emptied.
  */
 public final class AbandonedEpochCheck {
 
@@ -154,7 +157,8 @@ public final class AbandonedEpochCheck {
         }
         String detail = "no readable segment holds offsets " + start + " to " + end
                 + ". They are only in segments of leader epoch " + doubt.epoch()
-                + ", which an unclean election has ended before offset " + realEnd;
+                + ", but the leader says that this epoch ends before offset " + realEnd
+                + ". If the topic was once compacted, these offsets may simply be empty";
         return Optional.of(Finding.of(FindingCause.GAP, doubt.place(), detail)
                 .withOffsets(start, end, null)
                 .withAction(new Finding.MoveConsumers()));
