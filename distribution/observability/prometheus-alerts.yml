@@ -42,7 +42,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Topic {{ $labels.topic }}: consumers cannot read its tiered records"
-          description: "Consumers' fetches or the monitor's probes keep failing or hanging, and the leader's log has the storage's error. Alternatively, the log starts with expired offsets, for which 'shelfmark check' prints the cure."
+          description: "Consumers' fetches or the monitor's probes keep failing or hanging, and the leader's log has the storage's error. Alternatively, the log start offset has expired or has no leader epoch, for which 'shelfmark check' prints the cure."
           runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#unreadable_topic"
       - alert: ShelfmarkTopicNotUploaded
         expr: >-

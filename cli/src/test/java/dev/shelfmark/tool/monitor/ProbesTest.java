@@ -117,8 +117,7 @@ final class ProbesTest extends WatchedTopic {
         assertThat(findings()).isEmpty();
         assertThat(gauge("topic_readable", TOPIC)).isEmpty();
         assertThat(once(Manager.SHELFMARK, "check").notes())
-                .anyMatch(note -> note.contains("no timestamps") && note.contains("delete those records again"))
-                .anyMatch(note -> note.contains("may be too low, so move or restart the partition's leader"));
+                .anyMatch(note -> note.contains("no timestamps") && note.contains("troubleshooting.md"));
     }
 
     @Test

@@ -68,6 +68,7 @@ abstract class WatchedTopic extends TieredCluster {
         final List<SegmentRecord> segments = new ArrayList<>();
         int leader;
         long start;
+        int startEpoch = 2;
         long waitingBytes;
         long end;
         long stable = -1;
@@ -177,7 +178,7 @@ abstract class WatchedTopic extends TieredCluster {
 
         void publish() {
             shell.brokers.topics.put(id.topicId(), topic);
-            shell.logStart(id.topic(), id.partition(), start, 2);
+            shell.logStart(id.topic(), id.partition(), start, startEpoch);
             long localStart = keepsAllOnDisk ? start : tieredEnd;
             shell.brokers.localStarts.put(id, localStart);
             shell.brokers.latestTiered.put(id.topicPartition(), tieredEnd - 1);

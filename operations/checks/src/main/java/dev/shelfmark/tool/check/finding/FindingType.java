@@ -91,7 +91,7 @@ public enum FindingType {
             "Search the leader's log for 'reading the remote log offset' (on Kafka 3.9, for 'responding to offset"
                     + " request') to see the storage's error. Common causes are a missing permission to read"
                     + " objects, a changed prefix or encryption key, and objects that were archived or deleted."
-                    + " If the log starts with expired offsets, follow the advice of 'shelfmark check' instead."),
+                    + " If the log start offset has expired or has no leader epoch, follow the advice of 'shelfmark check' instead."),
     EXPIRED_TOO_EARLY(
             "Kafka has moved the log start offset past records that retention.bytes should keep, because its own"
                     + " manager counts segments that it has failed to delete. Every cycle gives up more records.",

@@ -38,10 +38,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LogStartCheck {
 
-    private static final Duration PAUSE = Duration.ofSeconds(5);
+    static final Duration PAUSE = Duration.ofSeconds(5);
 
     /** By default, Kafka's tasks run twice in this time, and either may correct the log start offset. */
-    private static final Duration GRACE = Duration.ofMinutes(1);
+    static final Duration GRACE = Duration.ofMinutes(1);
 
     private static final String GUIDE = " (docs/guides/troubleshooting.md#consumers-are-stuck-at-the-start).";
     private static final String ASK_LEADER = "The leader has not confirmed that these offsets are missing. Resolve any"

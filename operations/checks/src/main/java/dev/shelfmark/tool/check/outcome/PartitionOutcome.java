@@ -9,9 +9,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param isCurrent false if the check could not look, in which case the backlogs are those of an earlier check
  * @param deletedStart the log start offset, for as long as its segment has seemed to be deleted already
+ * @param withoutEpoch the offsets that are only tiered, for as long as the first of them has had no leader epoch
  */
 public record PartitionOutcome(
-        String topic, boolean isCurrent, Uploads uploads, Retention retention, Backlog deletedStart) {
+        String topic,
+        boolean isCurrent,
+        Uploads uploads,
+        Retention retention,
+        Backlog deletedStart,
+        Backlog withoutEpoch) {
 
     /**
      * What waits for its upload.
@@ -40,11 +46,12 @@ public record PartitionOutcome(
                 false,
                 new Uploads(Backlog.NONE, null, null, new TimestampLookups()),
                 new Retention(Backlog.NONE, Duration.ZERO, -1, -1),
+                Backlog.NONE,
                 Backlog.NONE);
     }
 
     /** Keeps the backlogs for a later check, because they do not end when we cannot see them. */
     public PartitionOutcome outdated() {
-        return new PartitionOutcome(topic, false, uploads, retention, deletedStart);
+        return new PartitionOutcome(topic, false, uploads, retention, deletedStart, withoutEpoch);
     }
 }

@@ -53,6 +53,13 @@ public final class ReadCheck {
         }
     }
 
+    /** Leaves out a partition that is already known to be unreadable. */
+    public void remove(Finding.Place place) {
+        candidates
+                .getOrDefault(place.topic(), new ArrayList<>())
+                .removeIf(each -> each.place().equals(place));
+    }
+
     /** Sends the probes, one at a time. */
     public List<Finding> finish(Consumer<String> notes) {
         Map<Candidate, ReadProbe> results = new LinkedHashMap<>();
@@ -88,7 +95,7 @@ public final class ReadCheck {
         for (List<Candidate> ofTopic : candidates.values()) {
             long leaders =
                     ofTopic.stream().map(each -> each.log().leader()).distinct().count();
-            for (long n = candidates.size() == 1 ? leaders : 1; n > 0; n--) {
+            for (long n = candidates.size() == 1 ? leaders : Math.min(1, leaders); n > 0; n--) {
                 Candidate next = ofTopic.stream()
                         .min(Comparator.comparing(
                                 each -> uses.getOrDefault(each.log().leader(), 0)))
@@ -126,11 +133,8 @@ public final class ReadCheck {
     /** Returns the note for a topic in which not even the first tiered record was found. */
     public static String cannotProbe(ReadProbe probe) {
         return "cannot tell whether the tiered records of " + probe.partition().topic()
-                + " can be read, because the leader finds none by timestamp. They may have no timestamps. If"
-                + " consumers are stuck at the start of a partition whose records you have deleted, delete those"
-                + " records again. After a crash and a recovery from a backup, the log start offset may be too low, so"
-                + " move or restart the partition's leader once the expired rows are gone"
-                + " (docs/guides/recovery.md#a-backup-brings-back-deleted-rows)";
+                + " can be read, because the leader finds none by timestamp. They may have no timestamps, unless"
+                + " a finding names another cause (docs/guides/troubleshooting.md#consumers-are-stuck-at-the-start)";
     }
 
     /** Returns the finding for a probe that has timed out, or whose failure has been confirmed. */

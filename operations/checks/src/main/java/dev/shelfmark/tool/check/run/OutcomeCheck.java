@@ -4,6 +4,7 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.outcome.KnownCauses;
+import dev.shelfmark.tool.check.outcome.LateEpochCheck;
 import dev.shelfmark.tool.check.outcome.LogStartCheck;
 import dev.shelfmark.tool.check.outcome.Observations;
 import dev.shelfmark.tool.check.outcome.PartitionOutcome;
@@ -44,6 +45,7 @@ final class OutcomeCheck {
     private final UploadCheck uploads;
     private final RetentionCheck retention;
     private final LogStartCheck logStarts;
+    private final LateEpochCheck lateEpochs;
     private final @Nullable ReadCheck reads;
     private final Topics topics;
     private final CatalogueListing listing;
@@ -65,6 +67,7 @@ final class OutcomeCheck {
         this.uploads = new UploadCheck(brokers, causes, options, now);
         this.retention = new RetentionCheck(sources, causes, options, now);
         this.logStarts = new LogStartCheck(brokers, observations.isSingleRun());
+        this.lateEpochs = new LateEpochCheck(brokers, observations.isSingleRun());
         this.reads = brokers != null && probes(brokers, options.probe)
                 ? new ReadCheck(brokers, checker::requireRunning)
                 : null;
@@ -149,7 +152,8 @@ final class OutcomeCheck {
                                 new RetentionCheck.Sizes(remote, progress.waitingBytes()),
                                 earlier.retention().backlog(),
                                 deletionIsStalled),
-                        logStarts.observe(snapshot, log, earlier, mayMissObjects)));
+                        logStarts.observe(snapshot, log, earlier, mayMissObjects),
+                        lateEpochs.observe(snapshot, log, earlier.withoutEpoch())));
         if (reads != null) {
             reads.add(snapshot.place(), log);
         }
@@ -172,8 +176,11 @@ final class OutcomeCheck {
     List<Finding> finish() {
         List<Finding> findings = new ArrayList<>(uploads.finish());
         findings.addAll(retention.finish());
+        List<Finding> withoutEpoch = lateEpochs.finish();
+        findings.addAll(withoutEpoch);
         // The topics' probes go first, because they report a leader that hangs, and such a leader is asked only once.
         if (reads != null) {
+            withoutEpoch.forEach(finding -> reads.remove(finding.place()));
             findings.addAll(reads.finish(notes));
         }
         findings.addAll(logStarts.finish(reads));

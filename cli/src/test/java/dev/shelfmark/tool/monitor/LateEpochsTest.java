@@ -1,0 +1,179 @@
+package dev.shelfmark.tool.monitor;
+
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.store.LeaderEpochs;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.support.kafka.PartitionLog;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The leader epochs begin after the log start offset, either in the leader or in the first segment. */
+@Execution(ExecutionMode.CONCURRENT) // Most tests spend their time in the pause of a single check.
+final class LateEpochsTest extends WatchedTopic {
+
+    private static final String KIND = "UNREADABLE_TOPIC";
+    private static final String FINDING = KIND + " orders";
+
+    LateEpochsTest(@TempDir Path directory) throws IOException {
+        super(directory);
+    }
+
+    private void tierAndLoseTheEpochs() {
+        partition.startEpoch = -1;
+        partition.tier(10);
+    }
+
+    private void tierWithEpochsFrom71() {
+        SegmentRecord first = SegmentRecord.builder(UUID.randomUUID(), 0, 99, LeaderEpochs.of(2, 71))
+                .maxTimestampMs(shell.now.toEpochMilli())
+                .sizeInBytes(SEGMENT)
+                .build();
+        partition.report(first, COPY_SEGMENT_STARTED, COPY_SEGMENT_FINISHED);
+        partition.tierWithoutRow();
+        partition.tier(9);
+    }
+
+    private void electAReplicaWithAllEpochs() {
+        partition.startEpoch = 2;
+        partition.publish();
+    }
+
+    private void expireASegment() {
+        partition.delete((int) partition.start / 100);
+        partition.startAt(partition.start + 100);
+    }
+
+    private void beforeRequest(int request, Runnable change) {
+        AtomicInteger requests = new AtomicInteger();
+        shell.brokers.onLogs = () -> {
+            if (requests.incrementAndGet() == request) {
+                change.run();
+            }
+        };
+    }
+
+    @Test
+    void aCheckNamesTheLeaderWithoutAProbeOrACommand() {
+        tierAndLoseTheEpochs();
+        new Partition("healthy", 0, 3).tier(1);
+
+        Shell.Result check = once(Manager.KAFKA, "check --output json").exits(1);
+
+        assertThat(check.values("kind")).containsExactly(KIND);
+        assertThat(check.values("command")).containsExactly("");
+        assertThat(check.out()).contains("broker 3 knows no leader epoch for the log start offset 0");
+        assertThat(check.err()).containsIgnoringWhitespaces("Elect another in-sync replica", "repeat that deletion");
+        assertThat(shell.brokers.probes).as("the healthy topic's probe").hasSize(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theMonitorReportsFromItsSecondRoundUntilAnElectionAlthoughRetentionGoesOn(Manager manager) {
+        tierAndLoseTheEpochs();
+        watch(manager, "");
+        assertThat(findings()).isEmpty();
+
+        for (int round = 0; round < 3; round++) {
+            expireASegment();
+            rounds(1);
+            assertThat(findings()).containsExactly(FINDING);
+            assertThat(gauge("topic_readable", TOPIC)).contains(0.0);
+        }
+
+        electAReplicaWithAllEpochs();
+        rounds(1);
+        assertThat(findings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aLateSegmentOutlastsAnElectionUntilTheLogStartsAtItsEpochs(Manager manager) {
+        partition.startEpoch = -1;
+        tierWithEpochsFrom71();
+        watch(manager, "");
+        rounds(1);
+        assertThat(log()).contains("Its epochs begin at offset 71", "No election helps");
+
+        electAReplicaWithAllEpochs();
+        partition.startAt(70);
+        rounds(1);
+        assertThat(findings()).containsExactly(FINDING);
+
+        partition.startAt(71);
+        rounds(1);
+        assertThat(findings()).isEmpty();
+    }
+
+    @Test
+    void aSecondCopyWithTheEpochIsEnough() {
+        tierWithEpochsFrom71();
+        partition.uploadElsewhere(0, 80, shell.now);
+
+        assertThat(kindsOf(Manager.SHELFMARK, "check")).isEmpty();
+    }
+
+    @Test
+    void recordsOnTheLeadersDiskNeedNoEpoch() {
+        partition.keepsAllOnDisk = true;
+        tierAndLoseTheEpochs();
+
+        assertThat(kindsOf(Manager.SHELFMARK, "check")).isEmpty();
+    }
+
+    @Test
+    void aStartWithoutASegmentIsReportedOnlyAsDeleted() {
+        tierAndLoseTheEpochs();
+        partition.delete(0);
+        shell.brokers.firstOffsetInASegment = 100;
+
+        assertThat(once(Manager.KAFKA, "check --output json").values("detail"))
+                .singleElement()
+                .asString()
+                .contains("expired offsets 0 to 99");
+    }
+
+    /** The second request follows the rows at once, and the third follows a pause. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void anEpochThatAppearsDuringACheckIsNoFinding(int request) {
+        tierAndLoseTheEpochs();
+        beforeRequest(request, this::electAReplicaWithAllEpochs);
+
+        assertThat(kindsOf(Manager.SHELFMARK, "check")).isEmpty();
+    }
+
+    @Test
+    void anExpiryDuringACheckHidesNothing() {
+        tierAndLoseTheEpochs();
+        partition.delete(0);
+        beforeRequest(2, () -> partition.startAt(100));
+
+        assertThat(kindsOf(Manager.SHELFMARK, "check")).containsExactly(KIND);
+    }
+
+    @Test
+    void aLeaderThatStopsAnsweringIsStillReported() {
+        tierAndLoseTheEpochs();
+        beforeRequest(2, () -> {
+            shell.brokers.unanswered.add(partition.id.topicPartition());
+            shell.brokers.logs.computeIfPresent(
+                    partition.id,
+                    (id, log) -> new PartitionLog(log.partition(), log.topic(), log.leader(), -1, -1, -1, -1, -1, -1));
+        });
+
+        assertThat(kindsOf(Manager.SHELFMARK, "check")).containsExactly(KIND);
+    }
+}

@@ -1,0 +1,136 @@
+package dev.shelfmark.tool.check.outcome;
+
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
+
+import dev.shelfmark.retry.Backoff;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.tool.check.finding.Finding;
+import dev.shelfmark.tool.check.finding.FindingCause;
+import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.LogRange;
+import dev.shelfmark.tool.support.kafka.PartitionLog;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds logs whose leader epochs begin after a log start offset that is only in the remote storage. Kafka looks a
+ * segment up by epoch and offset, so consumers from the beginning get nothing if the leader or the row lacks the epoch.
+ *
+ * <p>We wait and ask again as {@link LogStartCheck} does. However, a log start offset that moves is no sign of health
+ * here, because retention goes on while the consumers are stuck.
+ */
+public final class LateEpochCheck {
+
+    private static final String GUIDE = " (docs/guides/troubleshooting.md#the-log-start-offset-has-no-leader-epoch).";
+    private static final String ELECT = "The records usually still exist. Elect another in-sync replica now, because"
+            + " this leader may delete the segments of epochs that it does not know. Rebuild no replica until another one"
+            + " has served the first records. If you deleted records just before a crash, repeat that deletion instead"
+            + GUIDE;
+    private static final String SKIP = "No election helps, because the segment was uploaded that way, usually after"
+            + " compaction or a deletion had removed those records. Start consumers where the epochs begin" + GUIDE;
+
+    /**
+     * @param segmentsStart where the finished segments begin. Other rules report a log that starts before them
+     * @param epochsStart where the leader epochs of those segments begin
+     */
+    private record Suspect(
+            Finding.Place place, PartitionLog log, LogRange range, long segmentsStart, long epochsStart) {
+
+        boolean lacksEpoch() {
+            long first = Math.max(range.start(), segmentsStart);
+            return first < log.localStart() && (range.leaderEpoch() < 0 || first < epochsStart);
+        }
+
+        Suspect with(PartitionLog newLog, LogRange newRange) {
+            return new Suspect(place, newLog, newRange, segmentsStart, epochsStart);
+        }
+    }
+
+    private final @Nullable Brokers brokers;
+    private final boolean isSingleRun;
+    private final Map<TopicIdPartition, Suspect> suspects = new LinkedHashMap<>();
+
+    public LateEpochCheck(@Nullable Brokers brokers, boolean isSingleRun) {
+        this.brokers = brokers;
+        this.isSingleRun = isSingleRun;
+    }
+
+    /** Returns the partition's {@link PartitionOutcome#withoutEpoch}, and notes a suspect for {@link #finish}. */
+    public Backlog observe(PartitionSnapshot snapshot, PartitionLog log, Backlog earlier) {
+        if (snapshot.log().start() < 0) {
+            return earlier;
+        }
+        long segmentsStart = Long.MAX_VALUE;
+        long epochsStart = Long.MAX_VALUE;
+        for (SegmentRecord row : snapshot.rows().in(COPY_SEGMENT_FINISHED)) {
+            if (!snapshot.isBelowLogStart(row)) {
+                segmentsStart = Math.min(segmentsStart, row.startOffset());
+                epochsStart = Math.min(epochsStart, row.leaderEpochs().startOffset(0));
+            }
+        }
+        Suspect suspect = new Suspect(snapshot.place(), log, snapshot.log(), segmentsStart, epochsStart);
+        if (!suspect.lacksEpoch()) {
+            return Backlog.NONE;
+        }
+        Backlog withoutEpoch = earlier.seen(snapshot.log().start(), log.localStart() - 1, snapshot.now());
+        if (isSingleRun || withoutEpoch.hasWaited(LogStartCheck.GRACE, snapshot.now())) {
+            suspects.put(snapshot.partition(), suspect);
+        }
+        return withoutEpoch;
+    }
+
+    /** Returns the findings. Call this after all partitions have been observed. */
+    public List<Finding> finish() {
+        askAgain();
+        if (isSingleRun && !suspects.isEmpty()) {
+            Backoff.sleep(LogStartCheck.PAUSE);
+            askAgain();
+        }
+        return suspects.values().stream().map(LateEpochCheck::finding).toList();
+    }
+
+    /** If a leader has stopped answering, its last answer stands. */
+    private void askAgain() {
+        if (brokers == null || suspects.isEmpty()) {
+            return;
+        }
+        Map<TopicIdPartition, PartitionLog> logs = brokers.logs(
+                suspects.keySet().stream().map(TopicIdPartition::topic).collect(Collectors.toSet()));
+        suspects.keySet().retainAll(logs.keySet());
+        Map<TopicPartition, LogRange> ranges = brokers.logRanges(logs.values().stream()
+                .filter(log -> log.localStart() >= 0)
+                .map(PartitionLog::partition)
+                .collect(Collectors.toSet()));
+        logs.forEach((id, log) -> {
+            LogRange range = ranges.get(log.partition());
+            if (range != null) {
+                suspects.computeIfPresent(id, (unused, suspect) -> suspect.with(log, range));
+            }
+        });
+        suspects.values().removeIf(suspect -> !suspect.lacksEpoch() || suspect.range.start() < suspect.segmentsStart);
+    }
+
+    private static Finding finding(Suspect suspect) {
+        long start = suspect.range.start();
+        String problem = " no leader epoch for the log start offset " + start
+                + ", so consumers from the beginning get no records";
+        if (start < suspect.epochsStart) {
+            String detail = "the first segment has" + problem + ". Its epochs begin at offset " + suspect.epochsStart;
+            return Finding.of(FindingCause.UNREADABLE_TOPIC, suspect.place, detail)
+                    .withOffsets(start, suspect.epochsStart - 1, null)
+                    .withAdvice(SKIP);
+        }
+        return Finding.of(
+                        FindingCause.UNREADABLE_TOPIC,
+                        suspect.place,
+                        "broker " + suspect.log.leader() + " knows" + problem)
+                .withOffsets(start, null, null)
+                .withAdvice(ELECT);
+    }
+}
