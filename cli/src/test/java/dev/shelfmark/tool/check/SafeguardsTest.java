@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -205,6 +206,16 @@ final class SafeguardsTest extends TieredCluster {
         row.switchOn().accept(this);
 
         assertNeitherShows(row.words());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theListOfBrokersSaysTheSameAsState(Safeguard safeguard) {
+        report(1, Shell.NOW, Map.of(safeguard, REASON));
+
+        assertThat(shell.runConfigured("state --brokers").exits(0).err())
+                .contains("broker 1: " + REASON)
+                .isEqualTo(warningsOfState());
     }
 
     @Test

@@ -28,6 +28,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -50,6 +51,10 @@ import picocli.CommandLine.Option;
 public final class StateCommand extends ToolCommand {
 
     private static final Duration KAFKA_LIMIT = Duration.ofSeconds(10);
+
+    /** What a heartbeat says about safeguards that are off or limited, for which the table of brokers has no column. */
+    private static final Set<Problem.Kind> OF_SAFEGUARDS =
+            Set.of(Problem.Kind.UNPROTECTED_BROKER, Problem.Kind.DEGRADED_BROKER, Problem.Kind.NOTE);
 
     private static final List<Column<ClusterRecord>> CLUSTERS = List.of(
             Column.of("cluster", ClusterRecord::clusterId),
@@ -95,7 +100,8 @@ public final class StateCommand extends ToolCommand {
             statuses.forEach(status -> Statuses.print(
                     status.clusterId(),
                     status.problems().stream()
-                            .filter(StoreHandle::isAlwaysShown)
+                            .filter(problem ->
+                                    StoreHandle.isAlwaysShown(problem) || OF_SAFEGUARDS.contains(problem.kind()))
                             .map(StateCommand::withKind)
                             .toList(),
                     err()));
