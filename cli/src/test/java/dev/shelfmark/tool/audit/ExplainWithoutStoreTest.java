@@ -67,6 +67,18 @@ final class ExplainWithoutStoreTest {
     }
 
     @Test
+    void aSegmentStaysOnDiskWhileTheLeaderHasMissedItsUpload() {
+        log(100, 65 * MIB, "local.retention.ms=" + HOUR);
+
+        shell.brokers.latestTiered.put(ORDERS.topicPartition(), 99L);
+        assertThat(runAsJson().values("situation")).contains("LOCAL_COPY_KEPT");
+        assertThat(explain()).contains("offsets 100 to 199 are tiered", "the leader has missed that upload");
+
+        shell.brokers.latestTiered.put(ORDERS.topicPartition(), 199L);
+        assertThat(runAsJson().values("situation")).contains("LOCAL_DELETION_DUE");
+    }
+
+    @Test
     void remoteSegmentsThatOutliveTheRetentionAreNamed() {
         log(200, MIB, "retention.ms=" + 24 * HOUR);
 

@@ -33,6 +33,11 @@ record DiskExplainer(PartitionFacts partition, PartitionLog log, Instant now) {
         boolean tooOld = ms >= 0 && now.toEpochMilli() - oldest.maxTimestampMs() > ms;
         boolean tooLarge = bytes >= 0 && log.bytes() - oldest.sizeInBytes() >= bytes;
         if (tooOld || tooLarge) {
+            if (partition.latestTiered() >= 0 && partition.latestTiered() < oldest.endOffset()) {
+                String missed = "the leader has missed that upload, so the records stay on disk until the leader has"
+                        + " uploaded its own copy.";
+                return note(Situation.LOCAL_COPY_KEPT, oldest.maxTimestampMs(), tiered + missed, "");
+            }
             return note(
                     Situation.LOCAL_DELETION_DUE,
                     oldest.maxTimestampMs(),

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param damaged whether the summary's count of live segments differs from the rows, so that brokers refuse the partition
  * @param isProtected whether the plugin shortens the lists that retention gets
  * @param hiddenFrom the start offset from which retention sees no segment for now
+ * @param latestTiered the last offset that the leader considers uploaded, or -1 if it has named none
  */
 record PartitionFacts(
         int number,
@@ -32,7 +33,8 @@ record PartitionFacts(
         UploadProgress uploads,
         boolean damaged,
         boolean isProtected,
-        long hiddenFrom) {
+        long hiddenFrom,
+        long latestTiered) {
 
     static PartitionFacts of(
             PartitionSnapshot snapshot, @Nullable PartitionLog log, List<Finding> findings, boolean isProtected) {
@@ -49,7 +51,9 @@ record PartitionFacts(
                 .toList();
         UploadProgress uploads = new UploadProgress(rows.summary(), rows.all(), log);
         long hiddenFrom = isProtected ? snapshot.unacknowledgedFrom() : Long.MAX_VALUE;
-        return new PartitionFacts(snapshot.key().partition(), log, live, uploads, damaged, isProtected, hiddenFrom);
+        long latestTiered = snapshot.tiered() == null ? -1 : snapshot.tiered().latestTiered();
+        return new PartitionFacts(
+                snapshot.key().partition(), log, live, uploads, damaged, isProtected, hiddenFrom, latestTiered);
     }
 
     /** Returns the live segments in a state, by start offset. */
