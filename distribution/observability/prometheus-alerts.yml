@@ -278,5 +278,5 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Broker {{ $labels.broker }} keeps losing commits to another writer"
-          description: "Two brokers write one partition: one of them is a stale leader. Stop it, because it can delete segments that the new leader needs."
+          description: "Two brokers write one partition, and this broker may be the healthy one. Find the stale leader, which has lost touch with its controller, and stop that broker, because it can delete segments that the new leader needs."
           runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkcommitconflicts"

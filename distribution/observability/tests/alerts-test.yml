@@ -144,7 +144,7 @@ tests:
           - exp_labels: {severity: warning, broker: "1"}
             exp_annotations:
               summary: "Broker 1 keeps losing commits to another writer"
-              description: "Two brokers write one partition: one of them is a stale leader. Stop it, because it can delete segments that the new leader needs."
+              description: "Two brokers write one partition, and this broker may be the healthy one. Find the stale leader, which has lost touch with its controller, and stop that broker, because it can delete segments that the new leader needs."
               runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkcommitconflicts"
   - name: a journal that cannot be written, and one that can again at its next try
     interval: 1m
