@@ -6,6 +6,7 @@ import static dev.shelfmark.compat.versions.NotTested.prepared;
 import static dev.shelfmark.compat.versions.Reasons.explained;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.compat.broker.Call.Kind;
 import dev.shelfmark.plugin.broker.EpochOffset;
@@ -20,7 +21,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -120,6 +125,45 @@ abstract class FileScenarios extends KafkaScenarios {
     /** Outside the broker there are no metrics, so the plugin's code takes the offset from the epochs. */
     private long startOfTheFirstEpoch(TieredTopic topic) throws IOException {
         return logs().logStart(topic.name(), keyOf(topic)).offset();
+    }
+
+    @Test
+    void namesTheEpochOfATieredStart() {
+        TieredTopic topic = inThreeEpochs("with-epoch");
+        int secondEpoch = epochFrom(SECOND_EPOCH, topic);
+        assertThat(epochOfTheStart(topic)).as("the leader epoch of offset 0").contains(0);
+
+        deleteRecordsBefore(SECOND_EPOCH + 10, topic);
+
+        assertThat(epochOfTheStart(topic))
+                .as("the leader epoch of the log start offset after a deletion")
+                .contains(secondEpoch);
+    }
+
+    /** After a kill, the broker recovers its epochs from the records on its disk. */
+    @Test
+    void namesNoEpochForAStartThatItCannotServe() {
+        TieredTopic topic = tiered("without-epoch", 1);
+        prepare("make a broker lose its leader epochs", () -> {
+            broker(1).kill();
+            Files.delete(broker(1).data().resolve("without-epoch-0/leader-epoch-checkpoint"));
+            shared.withAllBrokers();
+            assertThat(topic.awaitTiered(0).start()).as("the log start offset").isZero();
+        });
+
+        assertThat(epochOfTheStart(topic))
+                .as("the leader epoch of a log start offset that lies before the leader's epochs")
+                .isEmpty();
+        try (Ledger ledger = new Ledger(topic, 0)) {
+            assertThatThrownBy(ledger::verify, "a fetch from an offset without a leader epoch")
+                    .isInstanceOf(OffsetOutOfRangeException.class);
+        }
+    }
+
+    private static Optional<Integer> epochOfTheStart(TieredTopic topic) {
+        var earliest = topic.cluster().admin().listOffsets(Map.of(topic.partition(0), OffsetSpec.earliest()));
+        return Kafka.answer(earliest.partitionResult(topic.partition(0)), "asking for the log start offset")
+                .leaderEpoch();
     }
 
     /** The broker gets a new first log directory, and so a new journal, which takes a watermark from the second. */
