@@ -186,6 +186,21 @@ class FailoverRulesTest {
     }
 
     @Test
+    void aCommitDuringAReadIsNotTakenForALostOne() {
+        journalUpload(0, 0);
+        PartitionGuard.Check check = guard.beforeRead(ORDERS);
+        PartitionSummary read = summary(0, 4, 9);
+        journalUpload(0, 10);
+
+        check.requireUnlocked(read);
+        assertThat(journal.partitionsWithLostCommits()).isEmpty();
+        check.requireComplete(read);
+
+        assertThatThrownBy(() -> guard.beforeRead(ORDERS).requireComplete(read))
+                .isInstanceOf(StoreException.Unavailable.class);
+    }
+
+    @Test
     void aGenerationThatWasSeenOnceMustNotBeLost() {
         guard.beforeRead(ORDERS).requireUnlocked(summary(5, 4, 9));
 
