@@ -108,6 +108,24 @@ class RollbackCommandTest extends MigratingCluster {
                 .contains("of limited were uploaded twice", cure);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void theLimitMustRiseByTheMostSecondCopiesOfAnyPartition(int withTwoCopies) {
+        for (int partition = 0; partition < 2; partition++) {
+            AuditFixture rows = AuditFixture.of(shell.store(), "limited", partition)
+                    .put(AuditFixture.finished(0, 0, 9), AuditFixture.finished(0, 0, 9));
+            if (partition == withTwoCopies) {
+                rows.put(AuditFixture.finished(0, 0, 9));
+            }
+            shell.brokers.topics.put(
+                    KafkaMapping.uuid(rows.key().topicId()),
+                    MemoryBrokers.tiered("limited", "retention.bytes=" + (1 << 30)));
+        }
+
+        assertThat(rollback("--prepare-only").exits(0).err())
+                .containsOnlyOnce("raise the topic's retention.bytes by " + 2 * (64 << 20) + ",");
+    }
+
     @Test
     void partitionsThatKeepChangingAreComparedOnceUploadsPause() {
         shell.brokers.onPoll = () -> {
