@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.monitor;
 
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -52,5 +54,22 @@ final class RemoteSizeTest extends WatchedTopic {
                             .mapToDouble(SegmentRecord::sizeInBytes)
                             .sum());
         }
+    }
+
+    @Test
+    void aDeletedCopyNoLongerExcusesAPartitionAboveItsLimit() {
+        partition.configure("retention.bytes=" + 40 * SEGMENT);
+        partition.tier(40);
+        SegmentRecord copy = segment(50, 149).toBuilder().sizeInBytes(SEGMENT).build();
+        partition.report(copy, COPY_SEGMENT_STARTED, COPY_SEGMENT_FINISHED);
+        watch(Manager.SHELFMARK, " --full-check-interval 1000h");
+        rounds(4);
+        assertThat(findings()).isEmpty();
+
+        partition.report(copy, DELETE_SEGMENT_STARTED, DELETE_SEGMENT_FINISHED);
+        partition.tier(1);
+        rounds(4);
+
+        assertThat(findings()).containsExactly("OVERDUE_RETENTION orders");
     }
 }
