@@ -208,10 +208,14 @@ final class BridgeTest {
     }
 
     private RemoteLogSegmentMetadata started(long start) {
+        return started(start, start + 9);
+    }
+
+    private RemoteLogSegmentMetadata started(long start, long end) {
         return new RemoteLogSegmentMetadata(
                 new RemoteLogSegmentId(partition, Uuid.randomUuid()),
                 start,
-                start + 9,
+                end,
                 1,
                 1,
                 1,
@@ -335,10 +339,14 @@ final class BridgeTest {
                 .hasValueSatisfying(note -> assertThat(note).contains("metric.reporters")));
     }
 
-    private static void onRetentionThread(Callable<?> cycle) throws Exception {
-        FutureTask<?> task = new FutureTask<>(cycle);
-        new Thread(task, "kafka-rlm-expiration-thread-pool-0").start();
-        task.get(SOON.toSeconds(), TimeUnit.SECONDS);
+    private static <T> T onRetentionThread(Callable<T> cycle) throws Exception {
+        return onThread("kafka-rlm-expiration-thread-pool-0", cycle);
+    }
+
+    private static <T> T onThread(String name, Callable<T> call) throws Exception {
+        FutureTask<T> task = new FutureTask<>(call);
+        new Thread(task, name).start();
+        return task.get(45, TimeUnit.SECONDS);
     }
 
     @Test
@@ -385,13 +393,85 @@ final class BridgeTest {
     }
 
     private boolean aSecondCycleMayExpire() throws Exception {
-        FutureTask<Boolean> cycles = new FutureTask<>(() -> {
+        return !epochInASecondCycle().isEmpty();
+    }
+
+    private List<String> epochInASecondCycle() throws Exception {
+        return onRetentionThread(() -> {
             listedSegments();
             listedSegments();
-            return broker.listRemoteLogSegments(partition, 0).hasNext();
+            return offsetsInEpoch();
         });
-        new Thread(cycles, "kafka-rlm-expiration-thread-pool-0").start();
-        return cycles.get(45, TimeUnit.SECONDS);
+    }
+
+    /** Returns the list of epoch 0 that the calling thread gets, with entries such as "10-19". */
+    private List<String> offsetsInEpoch() {
+        List<String> offsets = new ArrayList<>();
+        patiently(() -> broker.listRemoteLogSegments(partition, 0))
+                .forEachRemaining(segment -> offsets.add(segment.startOffset() + "-" + segment.endOffset()));
+        return offsets;
+    }
+
+    /** Gives the partition a log whose only epoch starts at an offset, and returns the value for log.dir. */
+    private static String logFrom(long offset, Path logs) throws IOException {
+        Path log = Files.createDirectory(logs.resolve("orders-0"));
+        Files.write(log.resolve("leader-epoch-checkpoint"), List.of("0", "1", "0 " + offset));
+        return logs.toString();
+    }
+
+    /** Uploads segments of ten offsets to an empty partition, as Kafka's copy task does. */
+    private void uploadFrom(long... starts) throws Exception {
+        soon(() -> assertThat(broker.highestOffsetForEpoch(partition, 0)).isEmpty());
+        for (long start : starts) {
+            RemoteLogSegmentMetadata segment = started(start);
+            done(broker.addRemoteLogSegmentMetadata(segment));
+            done(broker.updateRemoteLogSegmentMetadata(finished(segment)));
+        }
+    }
+
+    /** Offsets 0 to 39 have expired, but a copy of 10 to 19 is left. */
+    @ParameterizedTest
+    @CsvSource({"READY, true, 40-49", "IMPORTING, true, 40-49", "READY, false, 10-19 40-49"})
+    void theCopyTaskSeesAStrandedCopyOnlyWithoutTheProtection(
+            ClusterState state, String isProtected, String shown, @TempDir Path logs) throws Exception {
+        start(state, "log.dir", logFrom(40, logs), "retention.protection.enable", isProtected);
+        uploadFrom(10, 40);
+
+        assertThat(onThread("kafka-rlm-copy-thread-pool-0", this::offsetsInEpoch))
+                .containsExactly(shown.split(" ", -1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"READY", "IMPORTING"})
+    void retentionSeesTheLatestUploadOnceItIsAcknowledged(ClusterState state, @TempDir Path logs) throws Exception {
+        start(state, "log.dir", logFrom(0, logs));
+        uploadFrom(0, 10);
+
+        assertThat(epochInASecondCycle()).containsExactly("0-9", "10-19");
+    }
+
+    @Test
+    void retentionSeesASegmentThatACopyHasReplacedInTheTopic(@TempDir Path logs) throws Exception {
+        start(ClusterState.IMPORTING, "log.dir", logFrom(0, logs));
+        uploadFrom(0, 10, 20);
+        RemoteLogSegmentMetadata copy = started(10, 14);
+        RemoteLogSegmentMetadataUpdate finishedLater = new RemoteLogSegmentMetadataUpdate(
+                copy.remoteLogSegmentId(), 3, Optional.empty(), RemoteLogSegmentState.COPY_SEGMENT_FINISHED, 2);
+        topic.segments.put(copy.remoteLogSegmentId().id(), copy.createWithUpdates(finishedLater));
+
+        assertThat(offsetsInEpoch()).as("outside a cycle").containsExactly("0-9", "10-14", "20-29");
+        assertThat(epochInASecondCycle()).containsExactly("0-9", "10-19", "20-29");
+    }
+
+    @Test
+    void retentionGetsTheSegmentsOfTheTopicByOffset() throws Exception {
+        start(ClusterState.IMPORTING);
+        uploadFrom(0, 10, 20, 30, 40, 50, 60, 70, 80, 90);
+
+        assertThat(onRetentionThread(this::listedSegments))
+                .extracting(RemoteLogSegmentMetadata::startOffset)
+                .hasSize(10)
+                .isSorted();
     }
 
     @Test

@@ -1,10 +1,12 @@
 package org.apache.kafka.server.log.remote.metadata.storage;
 
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -137,9 +139,14 @@ public final class TopicBasedRemoteLogMetadataManager implements RemoteLogMetada
         return list(partition).iterator();
     }
 
+    /** As in Kafka's, this list is sorted, and a segment replaces an earlier one with the same start. */
     @Override
     public Iterator<RemoteLogSegmentMetadata> listRemoteLogSegments(TopicIdPartition partition, int epoch) {
-        return list(partition).iterator();
+        Map<Long, RemoteLogSegmentMetadata> byStart = new TreeMap<>();
+        list(partition).stream()
+                .sorted(Comparator.comparingLong(RemoteLogSegmentMetadata::eventTimestampMs))
+                .forEach(segment -> byStart.put(segment.startOffset(), segment));
+        return byStart.values().iterator();
     }
 
     private List<RemoteLogSegmentMetadata> list(TopicIdPartition partition) {
