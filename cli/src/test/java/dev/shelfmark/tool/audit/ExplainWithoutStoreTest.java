@@ -72,7 +72,7 @@ final class ExplainWithoutStoreTest {
 
         shell.brokers.latestTiered.put(ORDERS.topicPartition(), 99L);
         assertThat(runAsJson().values("situation")).contains("LOCAL_COPY_KEPT");
-        assertThat(explain()).contains("offsets 100 to 199 are tiered", "the leader has missed that upload");
+        assertThat(explain()).contains("offsets 100 to 199 are tiered", "the leader does not know of that upload yet");
 
         shell.brokers.latestTiered.put(ORDERS.topicPartition(), 199L);
         assertThat(runAsJson().values("situation")).contains("LOCAL_DELETION_DUE");

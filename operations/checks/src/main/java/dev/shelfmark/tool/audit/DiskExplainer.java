@@ -34,8 +34,8 @@ record DiskExplainer(PartitionFacts partition, PartitionLog log, Instant now) {
         boolean tooLarge = bytes >= 0 && log.bytes() - oldest.sizeInBytes() >= bytes;
         if (tooOld || tooLarge) {
             if (partition.latestTiered() >= 0 && partition.latestTiered() < oldest.endOffset()) {
-                String missed = "the leader has missed that upload, so the records stay on disk until the leader has"
-                        + " uploaded its own copy.";
+                String missed = "the leader does not know of that upload yet. If it has missed the upload, the"
+                        + " records stay on disk until the leader has uploaded its own copy.";
                 return note(Situation.LOCAL_COPY_KEPT, oldest.maxTimestampMs(), tiered + missed, "");
             }
             return note(
