@@ -288,7 +288,7 @@ final class Accidents {
                     "abandoned-epoch",
                     Reach.NOT_QUICK,
                     "ShelfmarkCheckFoundLoss GAP",
-                    "an unclean election",
+                    "this epoch ends before offset",
                     Accidents::abandonEpoch,
                     (watched, topic) ->
                             deleteRecordsBefore(topic, topic.offsets(0).localStart())),

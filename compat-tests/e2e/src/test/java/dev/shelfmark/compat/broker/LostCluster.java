@@ -59,7 +59,8 @@ final class LostCluster {
     /** Every command below a heading of that page or of recovery.md. */
     static List<String> commands(String heading) throws IOException {
         String page = Files.readString(Checkout.root().resolve("docs/guides/recovery.md"))
-                + Files.readString(Checkout.root().resolve("docs/guides/restore.md"));
+                + Files.readString(Checkout.root().resolve("docs/guides/restore.md"))
+                + Files.readString(Checkout.root().resolve("docs/guides/repair.md"));
         int start = page.indexOf("## " + heading);
         return Pattern.compile("(?s)```sh\n(.*?)```")
                 .matcher(page.substring(start).split("\n## ", -1)[0])

@@ -47,6 +47,7 @@ class RecoveryBrokerTest {
     /** The classes that Kafka's scripts start. */
     private static final Map<String, String> SCRIPTS = Map.of(
             "kafka-leader-election.sh", "org.apache.kafka.tools.LeaderElectionCommand",
+            "kafka-console-consumer.sh", "org.apache.kafka.tools.consumer.ConsoleConsumer",
             "kafka-topics.sh", "org.apache.kafka.tools.TopicCommand",
             "kafka-consumer-groups.sh", "org.apache.kafka.tools.consumer.group.ConsumerGroupCommand");
 
@@ -334,7 +335,7 @@ class RecoveryBrokerTest {
         }
 
         /** Retires a segment whose objects are gone, and runs the command that {@code repair} prints for consumers. */
-        void loseASegment() {
+        void loseASegment() throws IOException {
             SegmentRecord lost = liveRows(kept).get(1);
             objectsOf(kept).stream()
                     .filter(key -> key.contains(TextualId.of(lost.segmentId())))
@@ -346,6 +347,8 @@ class RecoveryBrokerTest {
             Matcher printed =
                     Pattern.compile("kafka-consumer-groups.sh .* kept:0 .*").matcher(output);
             assertThat(printed.find()).as(output).isTrue();
+            assertThat(readAsTheGuideSays(lost.endOffset())).contains("OffsetOutOfRangeException");
+            assertThat(readAsTheGuideSays(lost.endOffset() + 1)).contains("Processed a total of 1 messages");
             run(printed.group());
 
             assertThat(Kafka.answer(
@@ -357,6 +360,12 @@ class RecoveryBrokerTest {
                     .map(OffsetAndMetadata::offset)
                     .containsExactly(lost.endOffset() + 1);
             keptRecords.verify(lost.endOffset() + 1, "read_committed");
+        }
+
+        private String readAsTheGuideSays(long offset) throws IOException {
+            return run(LostCluster.commands("Move consumers past a gap")
+                    .get(0)
+                    .replace("orders --partition 7 --offset 14999", "kept --partition 0 --offset " + offset));
         }
 
         /** Kills the broker when it is about to delete the objects of a new topic, and starts it again. */
