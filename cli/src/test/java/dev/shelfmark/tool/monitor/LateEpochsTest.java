@@ -105,7 +105,7 @@ final class LateEpochsTest extends WatchedTopic {
         tierWithEpochsFrom71();
         watch(manager, "");
         rounds(1);
-        assertThat(log()).contains("Its epochs begin at offset 71", "No election helps");
+        assertThat(log()).contains("Its epochs begin at offset 71", "Start consumers where its epochs begin");
 
         electAReplicaWithAllEpochs();
         partition.startAt(70);

@@ -32,8 +32,9 @@ public final class LateEpochCheck {
             + " this leader may delete the segments of epochs that it does not know. Rebuild no replica until another one"
             + " has served the first records. If you deleted records just before a crash, repeat that deletion instead"
             + GUIDE;
-    private static final String SKIP = "No election helps, because the segment was uploaded that way, usually after"
-            + " compaction or a deletion had removed those records. Start consumers where the epochs begin" + GUIDE;
+    private static final String SKIP = "The segment was uploaded that way, usually after compaction or a deletion had"
+            + " removed those records, and no election changes it. Start consumers where its epochs begin. If they fail"
+            + " there too, the leader lacks further epochs, so elect another in-sync replica now" + GUIDE;
 
     /**
      * @param segmentsStart where the finished segments begin. Other rules report a log that starts before them
