@@ -56,7 +56,7 @@ final class LostCluster {
         placeholders.put("/opt/kafka", KafkaDistribution.locate().directory().toString());
     }
 
-    /** Every command below a heading of that page or of recovery.md. */
+    /** Every command below a heading of that page, of recovery.md or of repair.md. */
     static List<String> commands(String heading) throws IOException {
         String page = Files.readString(Checkout.root().resolve("docs/guides/recovery.md"))
                 + Files.readString(Checkout.root().resolve("docs/guides/restore.md"))
