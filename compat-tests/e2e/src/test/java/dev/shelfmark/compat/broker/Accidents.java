@@ -513,7 +513,7 @@ final class Accidents {
         }
     }
 
-    private static Path objectsOf(TieredTopic topic) {
+    static Path objectsOf(TieredTopic topic) {
         return topic.cluster().remoteTier().resolve(topic.name() + "-" + topic.id() + "/0");
     }
 

@@ -40,7 +40,7 @@ final class ClusterUnderTest implements AutoCloseable {
     private @Nullable NotTested obstacle;
     private boolean hasTiered;
 
-    private ClusterUnderTest(KafkaDistribution kafka, String name, Function<ClusterUnderTest, TestCluster> starter) {
+    ClusterUnderTest(KafkaDistribution kafka, String name, Function<ClusterUnderTest, TestCluster> starter) {
         String ofTheBuild = "target/kafka-logs/" + kafka.directory().getFileName();
         this.kafka = kafka;
         this.logs = Path.of(System.getProperty(TestKafka.LOGS_PROPERTY, ofTheBuild), name)

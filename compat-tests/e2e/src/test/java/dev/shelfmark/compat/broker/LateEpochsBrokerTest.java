@@ -1,0 +1,194 @@
+package dev.shelfmark.compat.broker;
+
+import static dev.shelfmark.compat.broker.LateEpochsCluster.FIRST_KEPT;
+import static dev.shelfmark.compat.broker.LateEpochsCluster.HEALTHY;
+import static dev.shelfmark.compat.broker.LateEpochsCluster.LATE;
+import static dev.shelfmark.compat.broker.LateEpochsCluster.RECORDS;
+import static dev.shelfmark.compat.broker.TwoBrokers.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.shelfmark.compat.broker.LateEpochsCluster.Log;
+import dev.shelfmark.compat.broker.WatchedCluster.Manager;
+import dev.shelfmark.compat.harness.SkippedBackEnds;
+import dev.shelfmark.servers.Ports;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * A leader's epochs begin after its log start offset. Consumers from the beginning are stuck, {@code check} says so
+ * without a probe, and the cures in docs/guides/troubleshooting.md lose no record.
+ */
+@Tag("long-commands")
+@Timeout(600)
+@ParameterizedClass(name = "{0}")
+@MethodSource("clusters")
+final class LateEpochsBrokerTest {
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final LateEpochsCluster cluster;
+
+    LateEpochsBrokerTest(LateEpochsCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    static Stream<LateEpochsCluster> clusters() {
+        return Stream.of(
+                new LateEpochsCluster("4.4.0", Manager.SHELFMARK), new LateEpochsCluster("3.9.2", Manager.KAFKA));
+    }
+
+    @BeforeParameterizedClassInvocation
+    static void prepare(LateEpochsCluster cluster) throws IOException {
+        SkippedBackEnds.abortIfNamed("postgres");
+        cluster.prepareTopics();
+    }
+
+    @Test
+    void aReplicaThatJoinedAfterACompactionIsReplaced() throws IOException {
+        electAndReplaceTheLateReplica(cluster.log("compacted"));
+    }
+
+    @Test
+    void aReplicaThatJoinedWithoutTheBucketIsReplaced() throws IOException {
+        electAndReplaceTheLateReplica(cluster.log("half-joined"));
+    }
+
+    private void electAndReplaceTheLateReplica(Log log) throws IOException {
+        log.elect(LATE);
+        assertStuck(log);
+
+        log.elect(HEALTHY);
+        assertReadable(log, 0, RECORDS);
+
+        rebuildAndElectTheLateReplica(log);
+        assertReadable(log, 0, RECORDS);
+    }
+
+    /** The late replica's epochs and its first upload begin at 728, which must not look like the end of a hole. */
+    @Test
+    void aLostCheckpointCostsNoRecordsAlthoughTheReplicasSegmentsDiffer() throws IOException {
+        Log log = cluster.log("lost-file");
+        log.elect(LATE);
+        assertThat(log.topic().awaitTiered(0).latestTiered()).isEqualTo(831);
+        log.elect(HEALTHY);
+        log.elect(LATE);
+        // A new leader chooses its log start offset before its first upload.
+        log.writeDatedUpTo(1000);
+        assertThat(log.topic().awaitTiered(0).start())
+                .as("the log start offset")
+                .isZero();
+        assertStuck(log);
+
+        log.elect(HEALTHY);
+        assertReadable(log, 0, 1000);
+
+        // A new replica takes its epochs from the segment before the leader's disk, which the late replica has
+        // uploaded.
+        rebuildAndElectTheLateReplica(log);
+        assertStuck(log);
+
+        log.elect(HEALTHY);
+        log.writeDatedUpTo(1400);
+        log.topic().awaitTiered(0);
+        rebuildAndElectTheLateReplica(log);
+        assertReadable(log, 0, 1400);
+    }
+
+    @Test
+    void noElectionHelpsIfTheLateReplicaHasUploadedTheFirstSegment() throws IOException {
+        Log log = cluster.log("late-upload");
+        log.elect(LATE);
+        assertStuck(log);
+
+        log.elect(HEALTHY);
+        long firstWithEpoch = assertStuck(log).path("endOffset").asLong() + 1;
+
+        assertThat(firstWithEpoch).isEqualTo(FIRST_KEPT);
+        assertThat(log.ledger().verify(firstWithEpoch, "read_uncommitted").records())
+                .isEqualTo(RECORDS);
+        Accidents.deleteRecordsBefore(log.topic(), firstWithEpoch);
+        assertReadable(log, firstWithEpoch, RECORDS);
+        log.elect(LATE);
+        assertReadable(log, firstWithEpoch, RECORDS);
+    }
+
+    @Test
+    void theMonitorReportsADeletionThatAKillHasUndoneUntilItIsRepeated() throws IOException {
+        Log log = cluster.log("trimmed");
+        try (RunningMonitor monitor = new RunningMonitor(Ports.free(), optionsFor(log))) {
+            assertStuck(log);
+            Awaitility.await("the monitor's finding")
+                    .atMost(Duration.ofMinutes(3))
+                    .untilAsserted(
+                            () -> assertThat(monitor.log()).containsPattern("UNREADABLE_TOPIC.*no leader epoch"));
+
+            Accidents.deleteRecordsBefore(log.topic(), FIRST_KEPT);
+
+            assertReadable(log, FIRST_KEPT, RECORDS - FIRST_KEPT);
+            eventually("its end", () -> assertThat(monitor.log()).contains("ended: UNREADABLE_TOPIC"));
+        }
+    }
+
+    private static void rebuildAndElectTheLateReplica(Log log) {
+        log.topic().moveTo(0, List.of(HEALTHY));
+        eventually(
+                "the late replica to be removed",
+                () -> assertThat(log.lateEpochsFile()).doesNotExist());
+        log.topic().moveTo(0, List.of(HEALTHY, LATE));
+        log.elect(LATE);
+    }
+
+    /** Returns the finding. */
+    private JsonNode assertStuck(Log log) throws IOException {
+        assertThat(awaitTieredStart(log)).as("the log start offset").isZero();
+        assertThatThrownBy(log.ledger()::verify, "a consumer from the beginning")
+                .isInstanceOf(OffsetOutOfRangeException.class);
+
+        JsonNode findings = check(log, 1);
+        assertThat(findings).hasSize(1);
+        JsonNode finding = findings.path(0);
+        assertThat(finding.path("kind").asText()).isEqualTo("UNREADABLE_TOPIC");
+        assertThat(finding.path("partition").asText()).isEqualTo("0");
+        assertThat(finding.path("detail").asText()).contains("no leader epoch");
+        return finding;
+    }
+
+    private void assertReadable(Log log, long start, int records) throws IOException {
+        assertThat(awaitTieredStart(log)).as("the log start offset").isEqualTo(start);
+        assertThat(log.ledger().verify(start, "read_uncommitted").records()).isEqualTo(records);
+        assertThat(check(log, 0)).isEmpty();
+    }
+
+    private static long awaitTieredStart(Log log) {
+        return log.topic()
+                .await(0, "known as tiered", now -> now.latestTiered() >= 0 && now.hasRemoteOnly())
+                .start();
+    }
+
+    private JsonNode check(Log log, int exitCode) throws IOException {
+        String line = "check --output json" + optionsFor(log);
+        StringWriter notes = new StringWriter();
+        ShelfmarkCommand.Result result = ShelfmarkCommand.inProcess(Clock.systemUTC(), notes, line.split(" ", -1));
+        System.out.println("$ shelfmark " + line + "\n" + result.output() + notes);
+        return JSON.readTree(result.exits(exitCode).output());
+    }
+
+    private String optionsFor(Log log) {
+        return " --no-probe --topic " + log.topic().name() + cluster.options();
+    }
+}
