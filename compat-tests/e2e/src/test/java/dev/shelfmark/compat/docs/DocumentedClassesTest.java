@@ -31,6 +31,7 @@ final class DocumentedClassesTest {
     /** Names that belong to Kafka. */
     private static final Set<String> OTHERS = Set.of(
             "JmxReporter",
+            "ListOffsets",
             "LogEndOffset",
             "RemoteDeleteLagSegments",
             "RemoteLogSizeBytes",
