@@ -436,7 +436,7 @@ final class RetentionCasesBrokerTest {
 
         /**
          * A copy with a hole behind it must not become the log's start. One that straddles the first leader epoch does,
-         * because it might hold live records, and the next expiry moves the log on.
+         * because it might hold live records. It then counts, and its expiry takes the five records that it shares.
          */
         void aKillPrecedesTheDeletionOfACopy() {
             IdleLog straddled = onlyTiered("straddled");
@@ -448,6 +448,7 @@ final class RetentionCasesBrokerTest {
                 List<IdleLog> logs = List.of(stranded, straddled);
                 logs.forEach(log -> log.limitToSegmentsFrom(4));
                 logs.forEach(log -> log.awaitNoRowsBefore(4));
+                straddled.topic.configure("retention.bytes", "-1");
 
                 // The rows are added afterwards, so that the kill need not hit the moment between two cycles.
                 broker.kill();
@@ -463,8 +464,8 @@ final class RetentionCasesBrokerTest {
                 broker.storage().release(StoragePoint.BEFORE_DELETE);
 
                 stranded.awaitNoRowsBefore(4);
-                straddled.limitToSegmentsFrom(6);
-                straddled.awaitNoRowsBefore(6);
+                straddled.limitToSegmentsFrom(4);
+                straddled.topic.await(0, "past the copy", now -> now.start() == straddled.startOf(4) + 5);
                 ledger.verify(topic.offsets(0).start(), "read_uncommitted");
             }
         }
