@@ -277,10 +277,11 @@ final class RetentionCasesBrokerTest {
             log.topic.configure("remote.log.copy.disable", "true");
             log.topic.lead(0, 2, List.of(2, 1));
 
-            // The follower's segments may end at other offsets, so the limit is a segment less exact.
-            log.limitToSegmentsFrom(4);
+            // The follower's segments may end at other offsets, so the limit is a segment less exact. If local
+            // retention moves the log start offset just as a cycle begins, that cycle gives up as many segments again.
+            log.limitToSegmentsFrom(2);
 
-            log.topic.await(0, "shortened", now -> now.start() >= log.startOf(3));
+            log.topic.await(0, "shortened", now -> now.start() >= log.startOf(1));
             SingleBroker.stays(
                     "the log start",
                     () -> assertThat(log.topic.offsets(0).start()).isLessThanOrEqualTo(log.startOf(5)));
