@@ -84,6 +84,12 @@ final class IdleLog {
         return segments.get(segment).startOffset();
     }
 
+    /** Counts the segments that lie below the log start offset, at least in part. */
+    long segmentsGivenUp() {
+        long start = topic.offsets(0).start();
+        return segments.stream().filter(row -> row.startOffset() < start).count();
+    }
+
     long bytesFrom(int segment) {
         Broker broker = topic.leader(0);
         long active = Collections.max(broker.baseOffsets(topic.partition(0)));

@@ -19,6 +19,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -44,6 +45,10 @@ final class RetentionCasesBrokerTest {
     /** Retention races with the copy task once for each partition at each start. */
     private static final int RACING_TOPICS = 5;
 
+    /** With copying disabled, retention loses a race in about one topic of fifty, so those cases need several. */
+    private static final int UNCOPIED_TOPICS = 8;
+
+    private static final int LOST_RACES = 2;
     private static final int RESTARTS = 2;
     private static final Duration RETENTION = Duration.ofDays(90);
 
@@ -68,8 +73,7 @@ final class RetentionCasesBrokerTest {
             for (int i = 0; i < RACING_TOPICS; i++) {
                 racing.add(cases.inBothTiersAndWithinItsLimit("racing-" + i));
             }
-            IdleLog uncopied = cases.inBothTiersAndWithinItsLimit("uncopied");
-            uncopied.topic.configure("remote.log.copy.disable", "true");
+            List<IdleLog> uncopied = withCopyingDisabled("uncopied", cases::inBothTiersAndWithinItsLimit);
             IdleLog readOnly = cases.readOnlyAndFarFromItsLimit("read-only");
             cases.broker.leaveStrayLog(new TopicPartition("stray-low", 0), 0);
             cases.broker.leaveStrayLog(new TopicPartition("stray-high", 0), RECORDS / 2);
@@ -143,6 +147,40 @@ final class RetentionCasesBrokerTest {
         }
     }
 
+    private static List<IdleLog> withCopyingDisabled(String prefix, Function<String, IdleLog> create) {
+        List<IdleLog> logs = new ArrayList<>();
+        for (int i = 0; i < UNCOPIED_TOPICS; i++) {
+            IdleLog log = create.apply(prefix + "-" + i);
+            log.topic.configure("remote.log.copy.disable", "true");
+            logs.add(log);
+        }
+        return logs;
+    }
+
+    /**
+     * If local retention moves the log start offset just as a cycle begins, that cycle gives up as many segments again.
+     * The same happens without the protection, so only the number of such topics tells the two apart. They are
+     * shortened one at a time, so that a single pause of the broker cannot make all of them lose the race.
+     *
+     * @param tolerance by how many segments the result may differ without that race
+     */
+    private static void shortenByFourSegments(List<IdleLog> uncopied, int tolerance) {
+        for (IdleLog log : uncopied) {
+            log.limitToSegmentsFrom(4);
+            eventually(
+                    "the expired segments of " + log.topic.name() + " to go",
+                    () -> assertThat(log.liveRows()).noneMatch(row -> row.endOffset() < log.startOf(4 - tolerance)));
+        }
+        SingleBroker.stays(
+                "the log starts",
+                () -> assertThat(uncopied)
+                        .map(IdleLog::segmentsGivenUp)
+                        .as("the segments that each topic has given up")
+                        .allMatch(count -> count >= 4 - tolerance && count <= 2L * (4 + tolerance))
+                        .filteredOn(count -> count > 4 + tolerance)
+                        .hasSizeLessThanOrEqualTo(LOST_RACES));
+    }
+
     private static void expireTheOldRecords(IdleLog log) {
         log.topic.configure("retention.ms", Long.toString(RETENTION.toMillis()));
         log.awaitNoRowsBefore((int) log.segments.stream()
@@ -173,6 +211,8 @@ final class RetentionCasesBrokerTest {
                     .kafka(kafka)
                     .catalogue(catalogue.brokerProperties())
                     .brokerConfig("rlmm.config.write.timeout.ms", "2000")
+                    // With copying disabled, Kafka counts wrongly only if local retention sees a new limit first.
+                    .brokerConfig("log.retention.check.interval.ms", "100")
                     // So that a kill always sets the log start offset back.
                     .brokerConfig("log.flush.start.offset.checkpoint.interval.ms", "3600000");
             this.cluster = changes.apply(builder).startAsNew(catalogue);
@@ -273,18 +313,11 @@ final class RetentionCasesBrokerTest {
         }
 
         void aFollowerIsElectedWhileCopyingIsDisabled() {
-            IdleLog log = inBothTiers(TopicSpec.named("elected", 1, 2));
-            log.topic.configure("remote.log.copy.disable", "true");
-            log.topic.lead(0, 2, List.of(2, 1));
+            List<IdleLog> logs = withCopyingDisabled("elected", name -> inBothTiers(TopicSpec.named(name, 1, 2)));
+            logs.forEach(log -> log.topic.lead(0, 2, List.of(2, 1)));
 
-            // The follower's segments may end at other offsets, so the limit is a segment less exact. If local
-            // retention moves the log start offset just as a cycle begins, that cycle gives up as many segments again.
-            log.limitToSegmentsFrom(2);
-
-            log.topic.await(0, "shortened", now -> now.start() >= log.startOf(1));
-            SingleBroker.stays(
-                    "the log start",
-                    () -> assertThat(log.topic.offsets(0).start()).isLessThanOrEqualTo(log.startOf(5)));
+            // The follower's segments may end at other offsets, so the limit is a segment less exact.
+            shortenByFourSegments(logs, 1);
         }
 
         void uncleanElectionsAbandonSegments() {
@@ -548,17 +581,16 @@ final class RetentionCasesBrokerTest {
         }
 
         /** Before 4.3.2, the restarted leader has never learned the highest tiered offset. */
-        void copyingIsDisabled(IdleLog log) {
-            log.assertStartsAt(0);
+        void copyingIsDisabled(List<IdleLog> logs) {
+            logs.forEach(log -> log.assertStartsAt(0));
             if (kafka.isBefore("4.3") || kafka.version().matches("4\\.3\\.[01]")) {
                 eventually(
                         "the warning",
                         () -> assertThat(broker.logLines("copy task has not run"))
                                 .isNotEmpty());
             }
-            check("--topic", "uncopied").exits(0);
-            log.limitToSegmentsFrom(2);
-            log.awaitNoRowsBefore(2);
+            check("--topic", logs.get(0).topic.name()).exits(0);
+            shortenByFourSegments(logs, 0);
         }
 
         private ShelfmarkCommand.Result check(String... options) {
