@@ -121,6 +121,21 @@ final class ProbesTest extends WatchedTopic {
     }
 
     @Test
+    void theEndOfAFindingGivesOnlyItsOwnTopicTwoMoreProbes() {
+        partition.delete(0);
+        shell.brokers.probeResults = unused -> Result.NOT_FOUND;
+        watch(Manager.SHELFMARK, "");
+        rounds(6);
+        assertThat(findings()).containsExactly("UNREADABLE_TOPIC orders");
+        probes.clear();
+
+        partition.startAt(100);
+        rounds(6);
+
+        assertThat(probes).extracting(probe -> probe.partition().topic()).containsExactly(TOPIC, TOPIC);
+    }
+
+    @Test
     void aLeaderMayTakeTenMinutesToGetReady() {
         ordersAnswers(Result.NOT_READY);
         watch(Manager.SHELFMARK, "");

@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.monitor;
 
-import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.check.outcome.PartitionOutcome;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
@@ -115,9 +114,7 @@ final class Metrics implements MultiCollector {
     private Map<Labels, Boolean> readable(Rounds.Result round, Instant now) {
         Map<Labels, Boolean> topics = new HashMap<>();
         probes.readable(now).forEach((topic, isReadable) -> topics.put(labels(probes.clusterId(), topic), isReadable));
-        round.findings().entries().keySet().stream()
-                .filter(key -> key.kind() == FindingType.UNREADABLE_TOPIC || key.kind() == FindingType.GAP)
-                .forEach(key -> topics.put(labels(key.cluster(), key.topic()), false));
+        round.unreadable().forEach(key -> topics.put(labels(key.cluster(), key.topic()), false));
         return topics;
     }
 

@@ -101,7 +101,7 @@ public final class MonitorCommand extends ToolCommand {
                 context(), err(), brokers, selection, namesStore() ? this::newTarget : null, topicCopyOpener());
         Rounds rounds = new Rounds(connections, thresholds, interval, log);
         FullChecks full = new FullChecks(connections, thresholds, bucket, rounds, fullCheckInterval, log);
-        Probes probes = new Probes(connections, probe, interval, thresholds.stalledAfter(), log);
+        Probes probes = new Probes(connections, probe, rounds, thresholds.stalledAfter(), log);
         Metrics metrics = new Metrics(rounds, full, probes, context().clock());
         return new Monitor(connections, rounds, full, probes, metrics, log);
     }

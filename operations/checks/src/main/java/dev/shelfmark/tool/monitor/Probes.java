@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.monitor;
 
+import com.google.common.collect.Sets;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.tool.check.finding.Advice;
@@ -55,6 +56,7 @@ final class Probes implements Job, AutoCloseable {
 
     private final Connections connections;
     private final ProbeOption option;
+    private final Rounds rounds;
     private final Duration interval;
     private final Duration stalledAfter;
     private final Duration pause;
@@ -66,6 +68,7 @@ final class Probes implements Job, AutoCloseable {
     private final Map<String, Instant> skippedUntil = new HashMap<>();
     private final Set<String> foundNothing = new HashSet<>();
     private final Set<Integer> silentLeaders = new HashSet<>();
+    private Set<String> stuckTopics = Set.of();
     private @Nullable Brokers brokers;
     private Instant nextRefreshAt = Instant.MIN;
     private Instant nextProbeAt = Instant.MIN;
@@ -79,10 +82,11 @@ final class Probes implements Job, AutoCloseable {
     private volatile String clusterId = "";
     private volatile boolean probing;
 
-    Probes(Connections connections, ProbeOption option, Duration interval, Duration stalledAfter, Log log) {
+    Probes(Connections connections, ProbeOption option, Rounds rounds, Duration stalledAfter, Log log) {
         this.connections = connections;
         this.option = option;
-        this.interval = interval;
+        this.rounds = rounds;
+        this.interval = rounds.interval();
         this.stalledAfter = stalledAfter;
         this.pause = Collections.min(List.of(LONGEST_PAUSE, interval.dividedBy(30)));
         this.retry = Collections.min(List.of(LONGEST_RETRY, interval));
@@ -155,6 +159,7 @@ final class Probes implements Job, AutoCloseable {
     private boolean probeNext(Instant now) {
         sparedUntil.values().removeIf(until -> !now.isBefore(until));
         skippedUntil.values().removeIf(until -> !now.isBefore(until));
+        resumeCuredTopics(now);
         // Failures and the rest take turns, so that neither starves the other when there are many of both.
         failuresFirst = !failuresFirst;
         // The one probe that a silent leader gets must go to the record that timed out, or it could confirm nothing.
@@ -166,6 +171,15 @@ final class Probes implements Job, AutoCloseable {
         next.ifPresent(this::probe);
         nextProbeAt = connections.now().plus(pause);
         return next.isPresent();
+    }
+
+    /** To a probe, a topic whose consumers are stuck can look like one without timestamps, but only until its cure. */
+    private void resumeCuredTopics(Instant now) {
+        Set<String> stillStuck = rounds.result(now).stuckTopics();
+        Set<String> cured = Sets.difference(stuckTopics, stillStuck);
+        skippedUntil.keySet().removeAll(cured);
+        foundNothing.removeAll(cured);
+        stuckTopics = stillStuck;
     }
 
     /** Returns the partition whose failure has waited longest for its confirmation, or for the news of its cure. */

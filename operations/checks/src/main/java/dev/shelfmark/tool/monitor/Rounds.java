@@ -3,6 +3,7 @@ package dev.shelfmark.tool.monitor;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.tool.check.finding.Advice;
 import dev.shelfmark.tool.check.finding.CheckSummary;
+import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.check.outcome.KnownExcerpts;
 import dev.shelfmark.tool.check.outcome.Observations;
 import dev.shelfmark.tool.check.outcome.PartitionOutcome;
@@ -15,6 +16,9 @@ import dev.shelfmark.tool.support.failure.ExitCode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Repeats the quick check, and remembers from one round to the next what has been waiting. */
 final class Rounds implements Job {
@@ -34,7 +38,23 @@ final class Rounds implements Job {
      * @param findings those of the last successful round, because a failure does not show that anything was cured
      * @param outcomes empty after a failure
      */
-    record Result(Health health, Tally findings, Map<PartitionKey, PartitionOutcome> outcomes) {}
+    record Result(Health health, Tally findings, Map<PartitionKey, PartitionOutcome> outcomes) {
+
+        /** Returns the findings at which consumers get stuck. */
+        Stream<Tally.Key> unreadable() {
+            return findings.entries().keySet().stream()
+                    .filter(key -> key.kind() == FindingType.UNREADABLE_TOPIC || key.kind() == FindingType.GAP);
+        }
+
+        /** Returns the topics with such a finding, or with late leader epochs that are too recent for one. */
+        Set<String> stuckTopics() {
+            Stream<String> withoutEpoch = outcomes.values().stream()
+                    .filter(outcome -> outcome.withoutEpoch().since().isPresent())
+                    .map(PartitionOutcome::topic);
+            return Stream.concat(unreadable().map(Tally.Key::topic), withoutEpoch)
+                    .collect(Collectors.toSet());
+        }
+    }
 
     private final Connections connections;
     private final CheckOptions options;
