@@ -8,6 +8,7 @@ import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
+import dev.shelfmark.tool.support.kafka.ReadProbe;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.UUID;
@@ -36,8 +37,9 @@ final class LateEpochsTest extends WatchedTopic {
         partition.tier(10);
     }
 
-    private void tierWithEpochsFrom71() {
-        SegmentRecord first = SegmentRecord.builder(UUID.randomUUID(), 0, 99, LeaderEpochs.of(2, 71))
+    private void tierWithEpochsFrom(long offset) {
+        long start = partition.end;
+        SegmentRecord first = SegmentRecord.builder(UUID.randomUUID(), start, start + 99, LeaderEpochs.of(2, offset))
                 .maxTimestampMs(shell.now.toEpochMilli())
                 .sizeInBytes(SEGMENT)
                 .build();
@@ -75,7 +77,8 @@ final class LateEpochsTest extends WatchedTopic {
         assertThat(check.values("kind")).containsExactly(KIND);
         assertThat(check.values("command")).containsExactly("");
         assertThat(check.out()).contains("broker 3 knows no leader epoch for the log start offset 0");
-        assertThat(check.err()).containsIgnoringWhitespaces("Elect another in-sync replica", "repeat that deletion");
+        assertThat(check.err())
+                .containsIgnoringWhitespaces("may already be gone", "Elect an in-sync replica", "versioning");
         assertThat(shell.brokers.probes).as("the healthy topic's probe").hasSize(1);
     }
 
@@ -102,7 +105,7 @@ final class LateEpochsTest extends WatchedTopic {
     @EnumSource
     void aLateSegmentOutlastsAnElectionUntilTheLogStartsAtItsEpochs(Manager manager) {
         partition.startEpoch = -1;
-        tierWithEpochsFrom71();
+        tierWithEpochsFrom(71);
         watch(manager, "");
         rounds(1);
         assertThat(log()).contains("Its epochs begin at offset 71", "Start consumers where its epochs begin");
@@ -117,9 +120,41 @@ final class LateEpochsTest extends WatchedTopic {
         assertThat(findings()).isEmpty();
     }
 
+    /** Rounds of 10 s end before the finding appears, but the probes have given up by then. */
+    @ParameterizedTest
+    @ValueSource(ints = {10, 300})
+    void theMonitorProbesACuredTopicAgain(int intervalSeconds) {
+        tierAndLoseTheEpochs();
+        shell.brokers.probeResults = unused -> ReadProbe.Result.NOT_FOUND;
+        watch(Manager.SHELFMARK, " --interval " + intervalSeconds + "s");
+        seconds(4 * intervalSeconds);
+        assertThat(shell.brokers.probes).hasSize(2);
+
+        electAReplicaWithAllEpochs();
+        shell.brokers.probeResults = unused -> ReadProbe.Result.READ;
+        seconds(intervalSeconds);
+        assertThat(gauge("topic_readable", TOPIC)).contains(1.0);
+
+        shell.brokers.probeResults = unused -> ReadProbe.Result.FAILED;
+        rounds(3);
+        assertThat(findings()).containsExactly(FINDING);
+    }
+
+    @Test
+    void aSegmentBelowTheLogStartOffsetLendsNoEpoch() {
+        partition.tier(1);
+        tierWithEpochsFrom(171);
+        partition.startAt(100);
+
+        assertThat(once(Manager.KAFKA, "check --output json").values("detail"))
+                .singleElement()
+                .asString()
+                .contains("log start offset 100", "Its epochs begin at offset 171");
+    }
+
     @Test
     void aSecondCopyWithTheEpochIsEnough() {
-        tierWithEpochsFrom71();
+        tierWithEpochsFrom(71);
         partition.uploadElsewhere(0, 80, shell.now);
 
         assertThat(kindsOf(Manager.SHELFMARK, "check")).isEmpty();

@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.awaitility.Awaitility;
@@ -72,7 +71,9 @@ final class LateEpochsBrokerTest {
         log.elect(LATE);
         assertStuck(log);
 
-        log.elect(HEALTHY);
+        assertThat(log.guide().isLate(LATE)).isTrue();
+        assertThat(log.guide().isLate(HEALTHY)).isFalse();
+        log.guide().electAndRead(HEALTHY, LATE);
         assertReadable(log, 0, RECORDS);
 
         rebuildAndElectTheLateReplica(log);
@@ -99,14 +100,37 @@ final class LateEpochsBrokerTest {
 
         // A new replica takes its epochs from the segment before the leader's disk, which the late replica has
         // uploaded.
-        rebuildAndElectTheLateReplica(log);
-        assertStuck(log);
+        log.guide().removeAndAddBack(HEALTHY, LATE);
+        assertThat(log.guide().isLate(LATE)).isTrue();
 
-        log.elect(HEALTHY);
-        log.writeDatedUpTo(1400);
-        log.topic().awaitTiered(0);
+        log.guide().reassign(HEALTHY);
+        log.topic().configure("local.retention.ms", "1000");
+        log.topic().await(0, "tiered although it is idle", now -> now.localStart() == 1000);
         rebuildAndElectTheLateReplica(log);
-        assertReadable(log, 0, 1400);
+        assertReadable(log, 0, 1000);
+    }
+
+    @Test
+    void liveRecordsAreNotDeletedButServedByANewReplica() throws IOException {
+        Log log = cluster.log("lost-everywhere");
+        assertStuck(log);
+        assertThat(log.guide().hasGivenUp(LATE, log.guide().epochsStart(LATE))).isFalse();
+
+        log.guide().reassign(LATE, HEALTHY);
+
+        electAndReplaceTheLateReplica(log);
+    }
+
+    @Test
+    void expiredRecordsThatAKillHasRevivedAreDeleted() throws IOException {
+        Log log = cluster.log("expired");
+        assertStuck(log, 728);
+        assertThat(log.guide().epochsStart(LATE)).isEqualTo(780);
+        assertThat(log.guide().hasGivenUp(LATE, 780)).isTrue();
+
+        log.guide().deleteRecordsBefore(780);
+
+        assertReadable(log, 780, 120);
     }
 
     @Test
@@ -121,10 +145,11 @@ final class LateEpochsBrokerTest {
         assertThat(firstWithEpoch).isEqualTo(FIRST_KEPT);
         assertThat(log.ledger().verify(firstWithEpoch, "read_uncommitted").records())
                 .isEqualTo(RECORDS);
-        Accidents.deleteRecordsBefore(log.topic(), firstWithEpoch);
-        assertReadable(log, firstWithEpoch, RECORDS);
-        log.elect(LATE);
-        assertReadable(log, firstWithEpoch, RECORDS);
+        assertThat(log.guide().hasGivenUp(LATE, firstWithEpoch)).isFalse();
+
+        log.topic().configure("retention.bytes", Integer.toString(2 * TopicSpec.SEGMENT_BYTES));
+        log.topic().await(0, "past its first segment", now -> now.start() > firstWithEpoch);
+        assertThat(check(log, 0)).isEmpty();
     }
 
     @Test
@@ -137,26 +162,28 @@ final class LateEpochsBrokerTest {
                     .untilAsserted(
                             () -> assertThat(monitor.log()).containsPattern("UNREADABLE_TOPIC.*no leader epoch"));
 
-            Accidents.deleteRecordsBefore(log.topic(), FIRST_KEPT);
+            assertThat(log.guide().hasGivenUp(LATE, FIRST_KEPT)).isTrue();
+            log.guide().deleteRecordsBefore(FIRST_KEPT);
 
             assertReadable(log, FIRST_KEPT, RECORDS - FIRST_KEPT);
             eventually("its end", () -> assertThat(monitor.log()).contains("ended: UNREADABLE_TOPIC"));
         }
     }
 
-    private static void rebuildAndElectTheLateReplica(Log log) {
-        log.topic().moveTo(0, List.of(HEALTHY));
-        eventually(
-                "the late replica to be removed",
-                () -> assertThat(log.lateEpochsFile()).doesNotExist());
-        log.topic().moveTo(0, List.of(HEALTHY, LATE));
+    private static void rebuildAndElectTheLateReplica(Log log) throws IOException {
+        log.guide().removeAndAddBack(HEALTHY, LATE);
+        assertThat(log.guide().isLate(LATE)).isFalse();
         log.elect(LATE);
     }
 
-    /** Returns the finding. */
     private JsonNode assertStuck(Log log) throws IOException {
-        assertThat(awaitTieredStart(log)).as("the log start offset").isZero();
-        assertThatThrownBy(log.ledger()::verify, "a consumer from the beginning")
+        return assertStuck(log, 0);
+    }
+
+    /** Returns the finding. */
+    private JsonNode assertStuck(Log log, long start) throws IOException {
+        assertThat(awaitTieredStart(log)).as("the log start offset").isEqualTo(start);
+        assertThatThrownBy(() -> log.ledger().verify(start, "read_uncommitted"), "a consumer from the beginning")
                 .isInstanceOf(OffsetOutOfRangeException.class);
 
         JsonNode findings = check(log, 1);

@@ -38,7 +38,7 @@ final class LateEpochsCluster implements AutoCloseable {
     private final Map<String, Log> logs = new HashMap<>();
 
     /** A topic, and the records that it must have. */
-    record Log(TieredTopic topic, Ledger ledger) {
+    record Log(TieredTopic topic, Ledger ledger, LateEpochsGuide guide) {
 
         /** Dates the records so that the healthy broker puts 260 of them into a large segment, and the late broker 104. */
         void writeDatedUpTo(int end) {
@@ -80,8 +80,10 @@ final class LateEpochsCluster implements AutoCloseable {
                 // So that the kill always comes before the next checkpoint.
                 .brokerConfig("log.flush.start.offset.checkpoint.interval.ms", "3600000")
                 .nodeConfig("broker.session.timeout.ms", "9000");
+        Map<String, String> replicated = new HashMap<>(TestCluster.KAFKAS_CATALOGUE);
+        replicated.put("rlmm.config.remote.log.metadata.topic.replication.factor", "2");
         return manager == Manager.KAFKA
-                ? builder.start()
+                ? builder.catalogue(replicated).start()
                 : builder.catalogue(parts.catalogue().brokerProperties()).startAsNew(parts.catalogue());
     }
 
@@ -91,19 +93,25 @@ final class LateEpochsCluster implements AutoCloseable {
         Log lostFile = withDifferentSegments("lost-file");
         Log trimmed = tiered("trimmed", LATE);
         Log halfJoined = tiered("half-joined", HEALTHY);
+        Log lostEverywhere = tiered("lost-everywhere", LATE);
+        Log expired = withDifferentSegments("expired");
+        expired.topic().moveTo(0, List.of(LATE));
+        expired.topic().await(0, "uploaded with an overlap", now -> now.latestTiered() == 831);
 
         Path objects = Accidents.objectsOf(halfJoined.topic());
         Path outOfReach = Files.move(objects, brokers.cluster().directory().resolve("out-of-reach"));
-        beginToJoin(halfJoined);
+        beginToJoin(halfJoined, HEALTHY, LATE);
         Accidents.deleteRecordsBefore(trimmed.topic(), FIRST_KEPT);
         eventually(
                 "the epochs to follow the deletion",
                 () -> assertThat(trimmed.lateEpochsFile()).content().contains("0 " + FIRST_KEPT));
+        expireBefore780(expired);
 
         Broker late = brokers.cluster().broker(LATE);
         late.kill();
         Files.move(outOfReach, objects);
         Files.delete(lostFile.lateEpochsFile());
+        Files.delete(lostEverywhere.lateEpochsFile());
         // The broker now recovers epochs from all its segments, whenever its last checkpoint was.
         Files.delete(late.data().resolve("recovery-point-offset-checkpoint"));
         brokers.cluster().awaitDown(late);
@@ -142,6 +150,31 @@ final class LateEpochsCluster implements AutoCloseable {
         return log;
     }
 
+    /** Offset 779 is the last of day 15, so the expiry ends within the segment 728-831. */
+    private static void expireBefore780(Log log) {
+        long retentionMs =
+                System.currentTimeMillis() - Duration.ofDays(15).plusHours(1).toMillis();
+        log.topic().configure("retention.ms", Long.toString(retentionMs));
+        eventually("the expiry", () -> assertThat(log.topic().remoteSegments(0)).hasSize(1));
+        eventually(
+                "the epochs to follow the expiry",
+                () -> assertThat(log.lateEpochsFile()).content().contains("0 780"));
+    }
+
+    /** Returns a log that is only on the healthy broker, with {@link #RECORDS} records in each epoch. */
+    Log withThreeEpochs(String name) {
+        Log log = create(TopicSpec.named(name, HEALTHY, LATE));
+        log.ledger().write(RECORDS);
+        log.topic().awaitTiered(0);
+        log.elect(LATE);
+        log.ledger().write(RECORDS);
+        log.topic().awaitTiered(0);
+        log.topic().moveTo(0, List.of(HEALTHY));
+        log.ledger().write(RECORDS);
+        log.topic().awaitTiered(0);
+        return log;
+    }
+
     private void rollAfter(Duration age, int broker) {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(broker));
         AlterConfigOp change = new AlterConfigOp(
@@ -155,8 +188,8 @@ final class LateEpochsCluster implements AutoCloseable {
     }
 
     /** A new replica skips the tiered offsets first, and only then tries to read their epochs from the bucket. */
-    private void beginToJoin(Log log) {
-        var move = Map.of(log.topic().partition(0), Optional.of(new NewPartitionReassignment(List.of(HEALTHY, LATE))));
+    void beginToJoin(Log log, Integer... replicas) {
+        var move = Map.of(log.topic().partition(0), Optional.of(new NewPartitionReassignment(List.of(replicas))));
         Kafka.answer(brokers.cluster().admin().alterPartitionReassignments(move).all(), "adding a replica");
         // Without this checkpoint, the replica would begin anew after the kill.
         Path highWatermarks = brokers.cluster().broker(LATE).data().resolve("replication-offset-checkpoint");
@@ -175,9 +208,13 @@ final class LateEpochsCluster implements AutoCloseable {
 
     private Log create(TopicSpec spec) {
         TieredTopic topic = brokers.create(spec);
-        Log log = new Log(topic, new Ledger(topic, 0));
+        Log log = new Log(topic, new Ledger(topic, 0), new LateEpochsGuide(topic, brokers.kafka()));
         logs.put(spec.name(), log);
         return log;
+    }
+
+    Manager manager() {
+        return manager;
     }
 
     Log log(String topic) {

@@ -27,14 +27,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LateEpochCheck {
 
-    private static final String GUIDE = " (docs/guides/troubleshooting.md#the-log-start-offset-has-no-leader-epoch).";
-    private static final String ELECT = "The records usually still exist. Elect another in-sync replica now, because"
-            + " this leader may delete the segments of epochs that it does not know. Rebuild no replica until another one"
-            + " has served the first records. If you deleted records just before a crash, repeat that deletion instead"
-            + GUIDE;
+    private static final String ELECT = "Records may already be gone, because this leader deletes the segments of"
+            + " epochs that it does not know. Elect an in-sync replica whose leader-epoch-checkpoint covers the log"
+            + " start offset now, and remove no replica before that. 'shelfmark check' can stay silent about the loss,"
+            + " so look for deletions since the election in 'shelfmark history' or this leader's log. If the bucket has"
+            + " versioning, 'shelfmark restore topic' gets the records back. The guide has the steps, also for Kafka's"
+            + " own manager, and for a crash just after an expiry or a deletion"
+            + " (docs/guides/troubleshooting.md#the-log-start-offset-has-no-leader-epoch).";
     private static final String SKIP = "The segment was uploaded that way, usually after compaction or a deletion had"
             + " removed those records, and no election changes it. Start consumers where its epochs begin. If they fail"
-            + " there too, the leader lacks further epochs, so elect another in-sync replica now" + GUIDE;
+            + " there too, the leader lacks further epochs and may be deleting records, so replace it now"
+            + " (docs/guides/troubleshooting.md#the-first-segment-has-no-leader-epoch).";
 
     /**
      * @param segmentsStart where the finished segments begin. Other rules report a log that starts before them
