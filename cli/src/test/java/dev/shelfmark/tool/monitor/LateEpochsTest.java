@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.StoreException;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.ReadProbe;
@@ -138,6 +139,22 @@ final class LateEpochsTest extends WatchedTopic {
         shell.brokers.probeResults = unused -> ReadProbe.Result.FAILED;
         rounds(3);
         assertThat(findings()).containsExactly(FINDING);
+    }
+
+    @Test
+    void aCureDuringADatabaseOutageIsNotMissed() {
+        tierAndLoseTheEpochs();
+        shell.brokers.probeResults = unused -> ReadProbe.Result.NOT_FOUND;
+        watch(Manager.SHELFMARK, " --interval 10s");
+        shell.fail(new StoreException.Unavailable("the database went away", null));
+        seconds(40);
+
+        electAReplicaWithAllEpochs();
+        shell.brokers.probeResults = unused -> ReadProbe.Result.READ;
+        shell.recover();
+        seconds(20);
+
+        assertThat(gauge("topic_readable", TOPIC)).contains(1.0);
     }
 
     @Test

@@ -202,6 +202,11 @@ public final class Shell {
         provider.failure = failure;
     }
 
+    /** Ends the failure that {@link #fail} has begun. */
+    public void recover() {
+        provider.failure = null;
+    }
+
     /** Lets the database go away when a listing has given so many pages. */
     public void failAfter(int pages) {
         provider.pages = pages;

@@ -175,7 +175,11 @@ final class Probes implements Job, AutoCloseable {
 
     /** To a probe, a topic whose consumers are stuck can look like one without timestamps, but only until its cure. */
     private void resumeCuredTopics(Instant now) {
-        Set<String> stillStuck = rounds.result(now).stuckTopics();
+        Rounds.Result round = rounds.result(now);
+        if (!round.health().succeeded()) {
+            return;
+        }
+        Set<String> stillStuck = round.stuckTopics();
         Set<String> cured = Sets.difference(stuckTopics, stillStuck);
         skippedUntil.keySet().removeAll(cured);
         foundNothing.removeAll(cured);
