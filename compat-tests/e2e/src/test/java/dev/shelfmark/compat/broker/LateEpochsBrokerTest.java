@@ -114,7 +114,8 @@ final class LateEpochsBrokerTest {
     void liveRecordsAreNotDeletedButServedByANewReplica() throws IOException {
         Log log = cluster.log("lost-everywhere");
         assertStuck(log);
-        assertThat(log.guide().hasGivenUp(LATE, log.guide().epochsStart(LATE))).isFalse();
+        assertThat(log.guide().allowsDeletionBefore(log.guide().epochsStart(LATE)))
+                .isFalse();
 
         log.guide().reassign(LATE, HEALTHY);
 
@@ -126,7 +127,7 @@ final class LateEpochsBrokerTest {
         Log log = cluster.log("expired");
         assertStuck(log, 728);
         assertThat(log.guide().epochsStart(LATE)).isEqualTo(780);
-        assertThat(log.guide().hasGivenUp(LATE, 780)).isTrue();
+        assertThat(log.guide().allowsDeletionBefore(780)).isTrue();
 
         log.guide().deleteRecordsBefore(780);
 
@@ -145,7 +146,7 @@ final class LateEpochsBrokerTest {
         assertThat(firstWithEpoch).isEqualTo(FIRST_KEPT);
         assertThat(log.ledger().verify(firstWithEpoch, "read_uncommitted").records())
                 .isEqualTo(RECORDS);
-        assertThat(log.guide().hasGivenUp(LATE, firstWithEpoch)).isFalse();
+        assertThat(log.guide().allowsDeletionBefore(firstWithEpoch)).isFalse();
 
         log.topic().configure("retention.bytes", Integer.toString(2 * TopicSpec.SEGMENT_BYTES));
         log.topic().await(0, "past its first segment", now -> now.start() > firstWithEpoch);
@@ -162,7 +163,7 @@ final class LateEpochsBrokerTest {
                     .untilAsserted(
                             () -> assertThat(monitor.log()).containsPattern("UNREADABLE_TOPIC.*no leader epoch"));
 
-            assertThat(log.guide().hasGivenUp(LATE, FIRST_KEPT)).isTrue();
+            assertThat(log.guide().allowsDeletionBefore(FIRST_KEPT)).isTrue();
             log.guide().deleteRecordsBefore(FIRST_KEPT);
 
             assertReadable(log, FIRST_KEPT, RECORDS - FIRST_KEPT);

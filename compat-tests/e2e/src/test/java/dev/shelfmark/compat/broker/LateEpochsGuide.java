@@ -1,5 +1,7 @@
 package dev.shelfmark.compat.broker;
 
+import static dev.shelfmark.compat.broker.LateEpochsCluster.HEALTHY;
+import static dev.shelfmark.compat.broker.LateEpochsCluster.LATE;
 import static dev.shelfmark.compat.broker.TwoBrokers.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Runs the guides' commands about late leader epochs on a topic's first partition, with Kafka's own tools. */
 record LateEpochsGuide(TieredTopic topic, KafkaDistribution kafka) {
@@ -67,12 +71,22 @@ record LateEpochsGuide(TieredTopic topic, KafkaDistribution kafka) {
                 .replace("--execute --additional", "--cancel --preserve-throttles"));
     }
 
-    /** Whether a broker's log proves that Kafka has given up the records before an offset. */
-    boolean hasGivenUp(int broker, long offset) throws IOException {
-        String grep = command(TROUBLESHOOTING, "grep ")
-                .replace("15000", Long.toString(offset))
-                .replace("server.log", "'" + topic.cluster().broker(broker).log() + "'");
-        return !run(grep + " || test $? = 1").isEmpty();
+    /** Whether the brokers' logs prove that the records before an offset had expired or been deleted. */
+    boolean allowsDeletionBefore(long offset) throws IOException {
+        String lines = searchLogs(command(TROUBLESHOOTING, "grep ").replace("15000", Long.toString(offset)));
+        return lines.contains("Incremented") && !lines.contains("Found");
+    }
+
+    /** Returns the log lines that show what a late leader has deleted. */
+    String deletions() throws IOException {
+        return searchLogs(command(TROUBLESHOOTING, "grep -E '[=:]orders-7[],].*(Incremented"));
+    }
+
+    private String searchLogs(String grep) {
+        String logs = Stream.of(HEALTHY, LATE)
+                .map(broker -> "'" + topic.cluster().broker(broker).log() + "'")
+                .collect(Collectors.joining(" "));
+        return run(grep.replaceFirst("server\\.log.*", logs) + " || test $? = 1");
     }
 
     void deleteRecordsBefore(long offset) throws IOException {

@@ -47,14 +47,15 @@ final class StalledJoinBrokerTest {
         SkippedBackEnds.abortIfNamed("postgres");
         Log neglected = cluster.withThreeEpochs("neglected");
         Log beforeRestart = cluster.withThreeEpochs("before-restart");
-        Log afterRestart = cluster.withThreeEpochs("after-restart");
+        Log idle = fullyTiered(cluster.withThreeEpochs("idle"));
+        Log afterRestart = fullyTiered(cluster.withThreeEpochs("after-restart"));
         Log moved = cluster.withThreeEpochs("moved");
         TestCluster brokers = neglected.topic().cluster();
         Broker joining = brokers.broker(LATE);
         joining.configure(BUCKET, directory.resolve("wrong-bucket").toString());
         brokers.restart(joining);
         verifyAccess(neglected, joining).exits(1);
-        List.of(neglected, beforeRestart, afterRestart).forEach(log -> cluster.beginToJoin(log, HEALTHY, LATE));
+        List.of(neglected, idle, beforeRestart, afterRestart).forEach(log -> cluster.beginToJoin(log, HEALTHY, LATE));
         assertThat(joining.logLines("Error building remote log auxiliary state"))
                 .isNotEmpty();
 
@@ -70,12 +71,20 @@ final class StalledJoinBrokerTest {
         moved.guide().reassign(LATE);
         List.of(beforeRestart, afterRestart).forEach(log -> log.elect(LATE));
         loseAndRestoreRecords(neglected, joining);
+        loseAllRecords(idle);
         for (Log log : List.of(beforeRestart, afterRestart, moved)) {
             // A leader gives records up before its first upload.
             log.ledger().write(RECORDS);
             assertThat(log.topic().awaitTiered(0).start()).isZero();
             assertThat(log.ledger().verify().records()).isEqualTo(4 * RECORDS);
         }
+    }
+
+    private static Log fullyTiered(Log log) {
+        log.topic().configure("local.retention.ms", "1000");
+        log.topic().await(0, "tiered although it is idle", now -> now.localStart() == now.end());
+        log.topic().configure("local.retention.ms", "-2");
+        return log;
     }
 
     /** If a reassignment only adds a replica, Kafka 3.9's tool cannot cancel it, and Kafka 4.4 cannot replace it. */
@@ -125,8 +134,8 @@ final class StalledJoinBrokerTest {
                         .allMatch(name -> Long.parseLong(name.substring(0, name.indexOf('-'))) >= lost));
         log.guide().electAndRead(HEALTHY, LATE);
         shelfmark("shelfmark check --topic " + log.topic().name(), broker).exits(0);
-        assertThat(log.guide().hasGivenUp(LATE, lost)).isTrue();
-        assertThat(log.guide().hasGivenUp(LATE, log.guide().epochsStart(LATE)))
+        assertThat(log.guide().deletions()).contains("Incremented log start offset to " + lost, "cache truncation");
+        assertThat(log.guide().allowsDeletionBefore(log.guide().epochsStart(LATE)))
                 .as("whether the guide allows a deletion of the records that are left")
                 .isFalse();
 
@@ -144,6 +153,23 @@ final class StalledJoinBrokerTest {
                     .exits(0);
             assertThat(restored.offsets(0).end()).isEqualTo(lost);
         }
+    }
+
+    /** The late leader moves the log start offset to just where its epochs begin, as an expiry would. */
+    private static void loseAllRecords(Log log) throws IOException {
+        long end = 3 * RECORDS;
+
+        log.elect(LATE);
+
+        log.topic().await(0, "emptied", now -> now.start() == end);
+        eventually(
+                "the objects to go",
+                () -> assertThat(log.topic().remoteSegments(0)).isEmpty());
+        assertThat(log.guide().epochsStart(LATE)).isEqualTo(end);
+        assertThat(log.guide().deletions()).contains("offset to " + end + " due to segment deletion");
+        assertThat(log.guide().allowsDeletionBefore(end))
+                .as("whether the guide takes the live records for expired ones")
+                .isFalse();
     }
 
     private static void copyMissing(Path from, Path to) throws IOException {
