@@ -63,10 +63,13 @@ final class StalledJoinBrokerTest {
         joining.configure(BUCKET, brokers.remoteTier().toString());
         Files.writeString(
                 joining.propertiesFile(), "\n" + BUCKET + "=" + brokers.remoteTier(), StandardOpenOption.APPEND);
-        rebuild(beforeRestart, joining);
+        stopAndEmpty(beforeRestart, joining);
+        joining.start();
+        awaitRebuilt(beforeRestart);
         afterRestart.topic().awaitInSync(0, Set.of(HEALTHY, LATE));
         verifyAccess(neglected, joining).exits(0);
-        rebuild(afterRestart, joining);
+        rebuildWhileTheLeaderIsDown(afterRestart, joining);
+        List.of(neglected, idle, beforeRestart).forEach(log -> log.topic().awaitInSync(0, Set.of(HEALTHY, LATE)));
 
         moved.guide().reassign(LATE);
         List.of(beforeRestart, afterRestart).forEach(log -> log.elect(LATE));
@@ -106,15 +109,34 @@ final class StalledJoinBrokerTest {
         return shelfmark(log.guide().command("production.md", "shelfmark check --topic"), broker);
     }
 
-    private void rebuild(Log log, Broker broker) throws IOException {
+    /** A replica whose stop takes a partition below its minimum remains one of Kafka's eligible leader replicas. */
+    private void rebuildWhileTheLeaderIsDown(Log log, Broker broker) throws IOException {
+        TestCluster brokers = log.topic().cluster();
+        log.topic().configure("min.insync.replicas", "2");
+        stopAndEmpty(log, broker);
+
+        brokers.broker(HEALTHY).stop();
+        broker.start();
+        brokers.awaitUp(broker);
+        brokers.broker(HEALTHY).start();
+
+        awaitRebuilt(log);
+        assertThat(log.ledger().verify().records()).isEqualTo(3 * RECORDS);
+    }
+
+    private void stopAndEmpty(Log log, Broker broker) throws IOException {
         broker.stop();
         assertThat(verifyAccess(log, broker).output()).contains("only opened");
         assertThat(log.guide().isLate(LATE)).isTrue();
         assertThat(log.guide().isLate(HEALTHY)).isFalse();
         String folder = log.topic().partition(0).toString();
         Files.move(broker.data().resolve(folder), broker.data().resolveSibling(folder));
-        broker.start();
-        log.topic().cluster().awaitUp(broker);
+        Files.delete(broker.data().resolve(".kafka_cleanshutdown"));
+    }
+
+    private static void awaitRebuilt(Log log) throws IOException {
+        TestCluster brokers = log.topic().cluster();
+        List.of(HEALTHY, LATE).forEach(id -> brokers.awaitUp(brokers.broker(id)));
         log.topic().awaitInSync(0, Set.of(HEALTHY, LATE));
         assertThat(log.guide().isLate(LATE)).isFalse();
     }
