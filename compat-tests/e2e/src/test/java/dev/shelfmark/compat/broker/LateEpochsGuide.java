@@ -79,7 +79,7 @@ record LateEpochsGuide(TieredTopic topic, KafkaDistribution kafka) {
 
     /** Returns the log lines that show what a late leader has deleted. */
     String deletions() throws IOException {
-        return searchLogs(command(TROUBLESHOOTING, "grep -E '[=:]orders-7[],].*(Incremented"));
+        return searchLogs(command(TROUBLESHOOTING, "grep -E '[=:]orders-7[],].*(Incremented log start|"));
     }
 
     private String searchLogs(String grep) {
