@@ -54,6 +54,13 @@ final class LateEpochsTest extends WatchedTopic {
         partition.publish();
     }
 
+    private void silenceTheLeader() {
+        shell.brokers.unanswered.add(partition.id.topicPartition());
+        shell.brokers.logs.computeIfPresent(
+                partition.id,
+                (id, log) -> new PartitionLog(log.partition(), log.topic(), log.leader(), -1, -1, -1, -1, -1, -1));
+    }
+
     private void expireASegment() {
         partition.delete((int) partition.start / 100);
         partition.startAt(partition.start + 100);
@@ -158,6 +165,43 @@ final class LateEpochsTest extends WatchedTopic {
     }
 
     @Test
+    void aCuredTopicIsProbedAgainWhileAnotherStaysStuck() {
+        tierAndLoseTheEpochs();
+        Partition other = new Partition("payments", 0, 3);
+        other.startEpoch = -1;
+        other.tier(10);
+        shell.brokers.probeResults = unused -> ReadProbe.Result.NOT_FOUND;
+        watch(Manager.SHELFMARK, " --interval 10s");
+        seconds(40);
+        assertThat(shell.brokers.probes).as("two for each topic").hasSize(4);
+
+        electAReplicaWithAllEpochs();
+        shell.brokers.probeResults =
+                probed -> probed.topic().equals(TOPIC) ? ReadProbe.Result.READ : ReadProbe.Result.NOT_FOUND;
+        seconds(10);
+
+        assertThat(gauge("topic_readable", TOPIC)).contains(1.0);
+    }
+
+    /** Each futile probe can make the leader download a whole segment. */
+    @Test
+    void aRoundThatTheLeaderMissesIsNoCure() {
+        tierAndLoseTheEpochs();
+        shell.brokers.probeResults = unused -> ReadProbe.Result.NOT_FOUND;
+        watch(Manager.SHELFMARK, " --interval 10s");
+        seconds(15);
+        assertThat(shell.brokers.probes).hasSize(2);
+
+        silenceTheLeader();
+        seconds(10);
+        shell.brokers.unanswered.clear();
+        partition.publish();
+        seconds(20);
+
+        assertThat(shell.brokers.probes).hasSize(2);
+    }
+
+    @Test
     void aSegmentBelowTheLogStartOffsetLendsNoEpoch() {
         partition.tier(1);
         tierWithEpochsFrom(171);
@@ -219,12 +263,7 @@ final class LateEpochsTest extends WatchedTopic {
     @Test
     void aLeaderThatStopsAnsweringIsStillReported() {
         tierAndLoseTheEpochs();
-        beforeRequest(2, () -> {
-            shell.brokers.unanswered.add(partition.id.topicPartition());
-            shell.brokers.logs.computeIfPresent(
-                    partition.id,
-                    (id, log) -> new PartitionLog(log.partition(), log.topic(), log.leader(), -1, -1, -1, -1, -1, -1));
-        });
+        beforeRequest(2, this::silenceTheLeader);
 
         assertThat(kindsOf(Manager.SHELFMARK, "check")).containsExactly(KIND);
     }
