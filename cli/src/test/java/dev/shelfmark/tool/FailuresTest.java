@@ -174,7 +174,8 @@ class FailuresTest {
 
     @Test
     void fileErrorsGiveAReasonBesidesTheName() {
-        assertThat(FileErrors.reason(new AccessDeniedException("/f"))).isEqualTo("access to /f is denied");
+        assertThat(FileErrors.reason(new AccessDeniedException("/f")))
+                .isEqualTo("access to /f is denied to the user who runs this command");
         assertThat(FileErrors.reason(new FileSystemException("/f"))).contains("FileSystemException");
         assertThat(FileErrors.reason(new FileSystemException("/f", null, "Too many links")))
                 .contains("Too many links");

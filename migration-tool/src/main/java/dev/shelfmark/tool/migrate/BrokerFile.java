@@ -1,12 +1,14 @@
 package dev.shelfmark.tool.migrate;
 
 import dev.shelfmark.config.RlmmConfig;
+import dev.shelfmark.tool.migrate.shared.BrokerInstructions;
 import dev.shelfmark.tool.migrate.strimzi.KafkaResource;
 import dev.shelfmark.tool.migrate.strimzi.ManifestChange;
 import dev.shelfmark.tool.migrate.strimzi.Manifests;
 import dev.shelfmark.tool.support.cli.ConfigFile;
 import java.io.File;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -56,14 +58,18 @@ record BrokerFile(
 
     /** Returns the settings as the plugin gets them, except for the settings of Kafka's own manager. */
     Map<String, String> forPlugin(String clusterId) {
+        Map<String, String> given = new TreeMap<>(new ConfigFile(path.toString(), settings).resolve(ownSettings()));
+        given.put("cluster.id", clusterId);
+        given.put("node.id", Integer.toString(brokerId().orElse(0)));
+        return given;
+    }
+
+    private Map<String, String> ownSettings() {
         Map<String, String> own = new TreeMap<>(prefixed());
         // The plugin does not validate the settings of Kafka's own manager, and their placeholders may refer to secrets
         // that exist only on the broker.
         own.keySet().removeIf(key -> key.startsWith("remote.log.metadata."));
-        Map<String, String> given = new TreeMap<>(new ConfigFile(path.toString(), settings).resolve(own));
-        given.put("cluster.id", clusterId);
-        given.put("node.id", Integer.toString(brokerId().orElse(0)));
-        return given;
+        return own;
     }
 
     /** Returns the broker's id; empty if the file has no numeric id, for example because it is a template. */
@@ -108,19 +114,44 @@ record BrokerFile(
         return local.isPresent() && brokerId().isPresent() && !local.equals(brokerId());
     }
 
-    /**
-     * Returns the existing files that the plugin's settings name by an absolute path: as a whole value, as a parameter
-     * of a URL, or in a placeholder such as {@code ${file:/etc/kafka/secrets:password}}.
-     */
+    /** Returns the existing files that the settings of the plugin and of Kafka's own manager name. */
     List<Path> namedFiles() {
-        return prefixed().values().stream()
+        return pathsIn(prefixed()).stream().filter(Files::isRegularFile).toList();
+    }
+
+    /** Returns the files that a test of the broker's login may have to read, whether or not they exist. */
+    List<Path> loginFiles() {
+        Map<String, String> own = ownSettings();
+        own.remove(RlmmConfig.STATE_DIRECTORY);
+        return pathsIn(own);
+    }
+
+    /**
+     * Returns the absolute paths in settings, where they can be a whole value, a parameter of a URL, or part of a
+     * placeholder such as {@code ${file:/etc/kafka/secrets:password}}.
+     */
+    private static List<Path> pathsIn(Map<String, String> settings) {
+        return settings.values().stream()
                 .flatMap(value -> Stream.of(value.split("[=&:]")))
-                .map(part -> new File(part.trim()))
-                .filter(part -> part.isAbsolute() && part.isFile())
-                .map(File::toPath)
+                .flatMap(BrokerFile::absolutePath)
                 .distinct()
                 .sorted()
                 .toList();
+    }
+
+    /** Returns the class path's entries, without the wildcard with which Kafka lists a directory. */
+    List<Path> classPathEntries() {
+        return Stream.of(get(BrokerInstructions.CLASS_PATH).split(File.pathSeparator, -1))
+                .flatMap(entry -> absolutePath(entry.replaceFirst("\\*$", "")))
+                .toList();
+    }
+
+    private static Stream<Path> absolutePath(String text) {
+        try {
+            return Stream.of(Path.of(text.trim())).filter(Path::isAbsolute);
+        } catch (InvalidPathException notAPath) {
+            return Stream.empty();
+        }
     }
 
     /** Returns only the path, because the settings may contain secrets. */

@@ -50,11 +50,13 @@ final class BrokerFileCheck {
 
     private final Migration run;
     private final BrokerFile file;
+    private final FileAccessCheck access;
     private final List<Obstacle> found = new ArrayList<>();
 
     private BrokerFileCheck(Migration run, BrokerFile file) {
         this.run = run;
         this.file = file;
+        this.access = new FileAccessCheck(file, run.context.user());
     }
 
     /**
@@ -75,14 +77,29 @@ final class BrokerFileCheck {
             // Strimzi itself writes the listener and the login of Kafka's own manager.
             check.found.addAll(file.change().obstacles());
         }
-        file.namedFiles().forEach(named -> check.checkReadable(List.of(named)));
-        check.validate().ifPresent(config -> {
-            check.checkClassPath(config.provider());
+        check.checkPlugin(withLogin);
+        return check.found;
+    }
+
+    private void checkPlugin(boolean withLogin) {
+        if (!requireOwnAccess(file.loginFiles())) {
+            return;
+        }
+        access.ofLogDirectory().ifPresent(found::add);
+        file.namedFiles().forEach(named -> access.ofBroker(List.of(named)).ifPresent(found::add));
+        validate().ifPresent(config -> {
+            checkClassPath(config.provider());
             if (withLogin) {
-                check.checkLogin(config);
+                checkLogin(config);
             }
         });
-        return check.found;
+    }
+
+    /** Reports a path that this command cannot read and returns false, because further tests would blame the broker. */
+    private boolean requireOwnAccess(List<Path> paths) {
+        Optional<Obstacle> closed = access.ofCommand(paths);
+        closed.ifPresent(found::add);
+        return closed.isEmpty();
     }
 
     private void checkKafkasSettings() {
@@ -214,6 +231,14 @@ final class BrokerFileCheck {
         }
         try (ChildFirstClassLoader loader =
                 new ChildFirstClassLoader(classPath, ClassLoader.getPlatformClassLoader())) {
+            List<Path> paths = new ArrayList<>(file.classPathEntries());
+            Stream.of(loader.getURLs())
+                    .map(jar -> Path.of(URI.create(jar.toString())))
+                    .sorted()
+                    .forEach(paths::add);
+            if (!requireOwnAccess(paths)) {
+                return;
+            }
             DuplicateJarCheck.require(loader);
             boolean isComplete = Stream.of(
                             BrokerInstructions.PLUGIN_CLASS, store.getClass().getName())
@@ -223,44 +248,11 @@ final class BrokerFileCheck {
                         CLASS_PATH + "=" + classPath + " does not contain the plugin for the store " + store.name(),
                         "Unpack that plugin, and set the class path to its directory, followed by /*");
             }
-            checkReadable(Stream.of(loader.getURLs())
-                    .map(jar -> Path.of(URI.create(jar.toString())))
-                    .filter(Files::exists)
-                    .sorted()
-                    .toList());
+            access.ofBroker(paths).ifPresent(found::add);
         } catch (ConfigException e) {
             refused(e);
         } catch (IOException e) {
             throw CommandException.usage("cannot read " + classPath + ": " + FileErrors.reason(e), e);
-        }
-    }
-
-    /**
-     * Checks that Kafka's user can read the files. We report only the first failure, because one cause usually affects
-     * a whole directory.
-     */
-    private void checkReadable(List<Path> files) {
-        UnixUser kafka = file.localLogDirectory().flatMap(UnixUser::of).orElse(null);
-        if (kafka == null) {
-            return;
-        }
-        for (Path needed : files) {
-            UnixUser.Barrier barrier = kafka.barrierTo(needed).orElse(null);
-            if (barrier == null) {
-                continue;
-            }
-            String user = "the broker runs as the user " + kafka.user();
-            if (barrier.isCertain()) {
-                wrong(
-                        user + ", who cannot read " + needed + ": " + barrier,
-                        "Give that user access, for example with chown");
-            } else {
-                notTried(
-                        user + ", who can read " + needed + " only through a group or an access control list: "
-                                + barrier,
-                        "To test the access, run this check as that user");
-            }
-            return;
         }
     }
 
@@ -350,9 +342,7 @@ final class BrokerFileCheck {
         if (file.isOnItsBroker()) {
             wrong(problem, cure);
         } else {
-            notTried(
-                    "on this machine, " + problem,
-                    "To test this properly, run this check on the broker as Kafka's user");
+            notTried("on this machine, " + problem, "To test this properly, run this check on the broker as root");
         }
     }
 }

@@ -18,6 +18,7 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -28,13 +29,16 @@ import java.util.stream.Stream;
  * The operating system user that runs a broker, for checking whether the broker can read its files. The command often
  * runs as root, who can read every file, so the fact that the command can read a file does not mean that the broker
  * can.
+ *
+ * @param groups the groups that the user is known to be in
+ * @param mayHaveMoreGroups true if the system could not list the user's groups
  */
-record UnixUser(UserPrincipal user, GroupPrincipal group) {
+record UnixUser(UserPrincipal user, Set<GroupPrincipal> groups, boolean mayHaveMoreGroups) {
 
     /**
      * A file or directory whose permissions keep the user from reading a file.
      *
-     * @param isCertain false if a supplementary group or an access control list might let the user in
+     * @param isCertain false if an unknown group or an access control list might let the user in
      */
     record Barrier(Path path, PosixFileAttributes attributes, boolean isCertain) {
         @Override
@@ -46,7 +50,7 @@ record UnixUser(UserPrincipal user, GroupPrincipal group) {
 
     /**
      * Infers the broker's user from the owner of the files in a log directory. Returns empty if the owner cannot be
-     * determined, or if there is nothing to check because the broker runs as root or as this command's user.
+     * determined.
      */
     static Optional<UnixUser> of(Path logDirectory) {
         // Prefer the checkpoint, which the broker itself writes. The owner of meta.properties may be root, if root
@@ -57,12 +61,22 @@ record UnixUser(UserPrincipal user, GroupPrincipal group) {
                         Files.exists(file) && Files.getFileAttributeView(file, PosixFileAttributeView.class) != null)
                 .findFirst()
                 .map(UnixUser::attributes)
-                .filter(written -> !List.of("root", System.getProperty("user.name", "root"))
-                        .contains(written.owner().getName()))
-                .map(written -> new UnixUser(written.owner(), written.group()));
+                .map(written -> of(written.owner(), written.group()));
     }
 
-    /** Returns what keeps this user from reading an existing file: the file itself, or a directory on the way to it. */
+    /** Looks up a user's groups, and adds that of the broker's files, which a service manager may have assigned. */
+    static UnixUser of(UserPrincipal user, GroupPrincipal ofItsFiles) {
+        Optional<Set<GroupPrincipal>> listed = UnixPrograms.groupsOf(user);
+        Set<GroupPrincipal> groups = new HashSet<>(listed.orElse(Set.of()));
+        groups.add(ofItsFiles);
+        return new UnixUser(user, groups, listed.isEmpty());
+    }
+
+    boolean isNamed(String name) {
+        return user.getName().equals(name);
+    }
+
+    /** Returns what keeps this user from reading an existing file or listing a directory: its own or a parent's permissions. */
     Optional<Barrier> barrierTo(Path file) {
         Set<Path> way = new LinkedHashSet<>();
         for (Path end : List.of(file.toAbsolutePath(), withoutLinks(file))) {
@@ -70,27 +84,30 @@ record UnixUser(UserPrincipal user, GroupPrincipal group) {
                 way.add(step);
             }
         }
-        List<Barrier> barriers =
-                way.stream().flatMap(step -> barrierAt(step).stream()).toList();
+        List<Barrier> barriers = Stream.concat(
+                        way.stream().filter(Files::isDirectory).map(step -> barrierAt(step, true)),
+                        Stream.of(barrierAt(file, false)))
+                .flatMap(Optional::stream)
+                .toList();
         return barriers.stream().filter(Barrier::isCertain).findFirst().or(barriers.stream()::findFirst);
     }
 
-    private Optional<Barrier> barrierAt(Path path) {
+    private Optional<Barrier> barrierAt(Path path, boolean toEnter) {
         PosixFileAttributes attributes = attributes(path);
         Set<PosixFilePermission> granted = attributes.permissions();
-        boolean isDirectory = attributes.isDirectory();
-        boolean ownerMay = granted.contains(isDirectory ? OWNER_EXECUTE : OWNER_READ);
-        boolean groupMay = granted.contains(isDirectory ? GROUP_EXECUTE : GROUP_READ);
-        boolean othersMay = granted.contains(isDirectory ? OTHERS_EXECUTE : OTHERS_READ);
+        boolean ownerMay = granted.contains(toEnter ? OWNER_EXECUTE : OWNER_READ);
+        boolean groupMay = granted.contains(toEnter ? GROUP_EXECUTE : GROUP_READ);
+        boolean othersMay = granted.contains(toEnter ? OTHERS_EXECUTE : OTHERS_READ);
         if (attributes.owner().equals(user)) {
             return ownerMay ? Optional.empty() : Optional.of(new Barrier(path, attributes, true));
         }
-        if (attributes.group().equals(group) ? groupMay : othersMay) {
+        if (groups.contains(attributes.group()) ? groupMay : othersMay) {
             return Optional.empty();
         }
         // The group permissions also act as the mask of a POSIX access control list, so if they deny access, no entry
         // in the list can grant it.
-        return Optional.of(new Barrier(path, attributes, !groupMay));
+        boolean mayBeLetIn = groupMay && (mayHaveMoreGroups || UnixPrograms.mayHaveAcl(path));
+        return Optional.of(new Barrier(path, attributes, !mayBeLetIn));
     }
 
     private static PosixFileAttributes attributes(Path path) {

@@ -1,12 +1,15 @@
 package dev.shelfmark.tool.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,7 +27,9 @@ class UnixUserTest {
         "rwxr-xr-x, rw-------, other,  certainly not password",
         "rwx------, rw-r--r--, other,  certainly not secrets",
         "rwx------, rw-r-----, other,  certainly not secrets",
-        "rwxr-xr-x, rw-r-----, other,  perhaps not password",
+        "rwxr-xr-x, rw-r-----, other,  certainly not password",
+        "rwxr-x---, rw-r--r--, other,  certainly not secrets",
+        "rwxr-xr-x, rw-r-----, without an account, perhaps not password",
         "rwx--x---, rw-r-----, member, readable",
         "rwx------, rw-------, owner,  readable",
     })
@@ -37,8 +42,12 @@ class UnixUserTest {
         Files.setPosixFilePermissions(secrets, PosixFilePermissions.fromString(ofDirectory));
         Files.setPosixFilePermissions(password, PosixFilePermissions.fromString(ofFile));
         PosixFileAttributes own = Files.readAttributes(password, PosixFileAttributes.class);
-        UnixUser kafka = new UnixUser(
-                who.equals("owner") ? own.owner() : () -> "kafka", who.equals("other") ? () -> "kafka" : own.group());
+        UnixUser kafka = switch (who) {
+            case "owner" -> UnixUser.of(own.owner(), own.group());
+            case "member" -> new UnixUser(() -> "kafka", Set.of(own.group()), false);
+            case "other" -> new UnixUser(() -> "kafka", Set.of(), false);
+            default -> UnixUser.of(() -> "no-such-account", () -> "kafka");
+        };
 
         assertThat(kafka.barrierTo(password)
                         .map(barrier -> (barrier.isCertain() ? "certainly not " : "perhaps not ")
@@ -46,5 +55,28 @@ class UnixUserTest {
                         .orElse("readable"))
                 .isEqualTo(answer);
         assertThat(kafka.barrierTo(link).isEmpty()).isEqualTo(answer.equals("readable"));
+    }
+
+    @Test
+    void theGroupsOfTheAccountCountBesideThatOfTheBrokersFiles() throws IOException {
+        PosixFileAttributes root = Files.readAttributes(Path.of("/"), PosixFileAttributes.class);
+
+        UnixUser user = UnixUser.of(root.owner(), () -> "kafka");
+
+        assertThat(user.groups()).contains(root.group());
+        assertThat(user.mayHaveMoreGroups()).isFalse();
+    }
+
+    @Test
+    void anAccessControlListLeavesTheAnswerOpen(@TempDir Path top) throws Exception {
+        Files.setPosixFilePermissions(top, PosixFilePermissions.fromString("rwxr-x---"));
+        Process setfacl = new ProcessBuilder("sh", "-c", "setfacl -m u:nobody:rx .")
+                .directory(top.toFile())
+                .start();
+        assumeTrue(setfacl.waitFor() == 0, "left out: needs setfacl, and a file system with access control lists");
+
+        assertThat(new UnixUser(() -> "nobody", Set.of(), false).barrierTo(top))
+                .map(UnixUser.Barrier::isCertain)
+                .contains(false);
     }
 }

@@ -28,12 +28,16 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each wrong set-up is named before a broker is restarted. PostgreSQL is real, and the check runs on the broker's machine. */
@@ -48,6 +52,9 @@ final class WrongSetUpsTest {
     private static final String PROTOCOL = "rlmm.config.remote.log.metadata.common.client.security.protocol";
     private static final String URL = "rlmm.config.jdbc.url";
     private static final String PASSWORD_FILE = "rlmm.config.jdbc.password.file";
+
+    /** A file of Linux that belongs to root, and that not even root may read. */
+    private static final String FORBIDDEN = "/proc/sys/vm/drop_caches";
 
     @AutoClose
     private final PostgresServer server = PostgresServer.startOwn();
@@ -240,6 +247,73 @@ final class WrongSetUpsTest {
         assertThat(setUp.check(1)).contains("who cannot read " + jar);
     }
 
+    /** With umask 027, {@code sudo mkdir} gives the first permissions. The second hide the jars' names from Kafka. */
+    @ParameterizedTest
+    @CsvSource({"rwxr-x---", "rwx--x--x"})
+    @EnabledIfSystemProperty(named = "user.name", matches = "root")
+    void noRestartIsInvitedUntilKafkaCanReadThePlugin(String permissions, @TempDir Path machine) throws IOException {
+        SetUp setUp = new SetUp().on(machine);
+        UserPrincipal kafka =
+                machine.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody");
+        Path meta = Files.setOwner(machine.resolve("logs/meta.properties"), kafka);
+        Files.setAttribute(meta, "unix:gid", 65534);
+        Path plugin =
+                Files.setPosixFilePermissions(machine.resolve("plugin"), PosixFilePermissions.fromString(permissions));
+        setUp.shell.brokers.settings.put(1, Map.of(BrokerInstructions.CLASS_NAME, "KafkasOwnManager"));
+        String options = "--yes --wait 0s --broker-config " + setUp.brokerFile();
+
+        Result refused = setUp.migrate(options).exits(1);
+        assertThat(refused.nextSteps()).isEmpty();
+        assertThat(refused.err())
+                .containsIgnoringWhitespaces("the broker runs as the user nobody, who cannot read " + plugin);
+
+        Files.setPosixFilePermissions(plugin, PosixFilePermissions.fromString("rwxr-xr-x"));
+        assertThat(setUp.migrate(options).nextSteps()).anyMatch(step -> step.contains("restart the next broker"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "secrets/password, secrets/password",
+        "secrets/ca.pem, secrets/ca.pem",
+        "plugin/plugin.jar, " + FORBIDDEN
+    })
+    @EnabledOnOs(OS.LINUX)
+    void whatTheCommandCannotReadIsNotBlamedOnTheBroker(String name, String reported, @TempDir Path machine)
+            throws IOException {
+        SetUp setUp = new SetUp().on(machine);
+        setUp.broker.put(URL, server.url("imported") + "?sslrootcert=" + machine.resolve("secrets/ca.pem"));
+        forbid(machine.resolve("logs/meta.properties"));
+        forbid(machine.resolve(name));
+
+        assertThat(setUp.check(1))
+                .contains(
+                        "this command runs as the user ada, who cannot read " + machine.resolve(reported),
+                        ": 1 obstacle,");
+        assertThat(setUp.migrate("--yes --wait 0s --broker-config " + setUp.brokerFile())
+                        .exits(1)
+                        .nextSteps())
+                .isEmpty();
+    }
+
+    private static void forbid(Path file) throws IOException {
+        Files.deleteIfExists(file);
+        Files.createSymbolicLink(file, Path.of(FORBIDDEN));
+    }
+
+    /** No directory is closed to root. */
+    @ParameterizedTest
+    @CsvSource({"secrets, 1", "plugin, 1", "logs, 0"})
+    @EnabledOnOs(OS.LINUX)
+    @DisabledIfSystemProperty(named = "user.name", matches = "root")
+    void aClosedDirectoryIsNotTakenForAnEmptyOne(String name, int exitCode, @TempDir Path machine) throws IOException {
+        SetUp setUp = new SetUp().on(machine);
+        forbid(machine.resolve("logs/meta.properties"));
+        Path closed =
+                Files.setPosixFilePermissions(machine.resolve(name), PosixFilePermissions.fromString("---------"));
+
+        assertThat(setUp.check(exitCode)).contains("this command runs as the user ada, who cannot read " + closed);
+    }
+
     @Test
     void migrateRestoresTheGrantsOfANamedRoleAndAdvisesNoRestartWithAWrongFile() throws IOException {
         server.execute("imported", "revoke delete on shelfmark.segment from shelfmark_broker");
@@ -296,6 +370,24 @@ final class WrongSetUpsTest {
         SetUp in(String database) {
             owner.put("jdbc.url", server.url(database));
             broker.put(URL, server.url(database));
+            return this;
+        }
+
+        /** Moves the broker's logs, plugin and secrets into directories of those names, which everybody may read. */
+        SetUp on(Path machine) throws IOException {
+            Path logs = Files.createDirectory(machine.resolve("logs"));
+            Path plugin = Files.createDirectory(machine.resolve("plugin"));
+            Path password = Files.createDirectory(machine.resolve("secrets")).resolve("password");
+            Files.copy(directory.resolve("meta.properties"), logs.resolve("meta.properties"));
+            Files.copy(directory.resolve("jdbc/plugin.jar"), plugin.resolve("plugin.jar"));
+            Files.copy(directory.resolve("shelfmark_broker.password"), password);
+            try (Stream<Path> all = Files.walk(machine)) {
+                for (Path each : all.toList()) {
+                    Files.setPosixFilePermissions(each, PosixFilePermissions.fromString("rwxr-xr-x"));
+                }
+            }
+            broker.putAll(
+                    Map.of("log.dirs", logs.toString(), CLASS_PATH, plugin + "/*", PASSWORD_FILE, password.toString()));
             return this;
         }
 

@@ -89,7 +89,8 @@ public final class StoragePlugin {
                 ? "this command's release of Kafka lacks that class, so name a jar that has it, for example from the"
                         + " broker's libs directory, in the environment variable CLASSPATH"
                 : "run this command on a machine that is set up like that broker, with the plugin's jars in"
-                        + " remote.log.storage.manager.class.path";
+                        + " remote.log.storage.manager.class.path, and as a user who can read those jars and the"
+                        + " files that the plugin's settings name";
     }
 
     /**

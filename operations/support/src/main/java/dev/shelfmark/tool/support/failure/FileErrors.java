@@ -19,7 +19,7 @@ public final class FileErrors {
         if (e instanceof NoSuchFileException missing) {
             return "there is no " + missing.getFile();
         } else if (e instanceof AccessDeniedException denied) {
-            return "access to " + denied.getFile() + " is denied";
+            return "access to " + denied.getFile() + " is denied to the user who runs this command";
         } else if (e instanceof DirectoryNotEmptyException directory) {
             return directory.getFile() + " is a directory";
         } else if (e instanceof CharacterCodingException) {

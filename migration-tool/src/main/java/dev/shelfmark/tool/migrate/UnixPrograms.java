@@ -1,0 +1,62 @@
+package dev.shelfmark.tool.migrate;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystems;
+import java.nio.file.Path;
+import java.nio.file.attribute.GroupPrincipal;
+import java.nio.file.attribute.UserPrincipal;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/** Asks {@code id} and {@code ls} for the two facts about permissions that Java has no API for. */
+final class UnixPrograms {
+
+    /** {@code id} may have to ask a directory server. */
+    private static final int TIMEOUT_SECONDS = 10;
+
+    private UnixPrograms() {}
+
+    /** Returns all groups of a user; empty if they are unknown, for example because the user exists only in a container. */
+    static Optional<Set<GroupPrincipal>> groupsOf(UserPrincipal user) {
+        try {
+            Set<GroupPrincipal> groups = new HashSet<>();
+            for (String id : run("id", "-G", "--", user.getName()).split(" ", -1)) {
+                groups.add(
+                        FileSystems.getDefault().getUserPrincipalLookupService().lookupPrincipalByGroupName(id));
+            }
+            return Optional.of(groups);
+        } catch (IOException unknown) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns false only if a file is known to have no access control list. */
+    static boolean mayHaveAcl(Path file) {
+        try {
+            // A list shows as a sign after the permissions, as in "drwxr-x---+". A dot is only an SELinux context.
+            return !run("ls", "-ldnL", "--", file.toString()).matches("\\S{10}[ .].*");
+        } catch (IOException unknown) {
+            return true;
+        }
+    }
+
+    private static String run(String... command) throws IOException {
+        Process process = new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        try {
+            if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
+                throw new IOException(command[0] + " has failed");
+            }
+            return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException(command[0] + " was interrupted", e);
+        } finally {
+            process.destroy();
+        }
+    }
+}
