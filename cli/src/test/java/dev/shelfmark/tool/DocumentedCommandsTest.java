@@ -31,7 +31,8 @@ class DocumentedCommandsTest {
     private static final String TROUBLES = "troubleshooting.md";
 
     private static final Pattern BLOCK = Pattern.compile("(?ms)^[ \\t]*```[\\w-]*\\n(.*?)^[ \\t]*```");
-    private static final Pattern LINE = Pattern.compile("(?m)^[ \\t]*(?:\\$ )?(?:\\S*/)?shelfmark (\\S.*)$");
+    private static final Pattern LINE =
+            Pattern.compile("(?m)^[ \\t]*(?:\\$ )?(?:sudo (?:-u \\w+ )?)?(?:\\S*/)?shelfmark (\\S.*)$");
     private static final Pattern INLINE = Pattern.compile("`(?:\\S*/)?shelfmark (\\w[^`]*)`");
     private static final Pattern ARGUMENT = Pattern.compile("\"([^\"]*)\"|'([^']*)'|(\\S+)");
     private static final Pattern REST_OF_SHELL = Pattern.compile("\\s(?:#|[|&;<>]|2>).*$");

@@ -16,7 +16,7 @@ enum MigrationPage {
     README("README.md"),
     GUIDE("docs/guides/migration.md");
 
-    private static final Pattern COMMAND = Pattern.compile("(?m)^(?:\\w+=\\S+ )?shelfmark (.*)$");
+    private static final Pattern COMMAND = Pattern.compile("(?m)^(?:\\w+=\\S+ |sudo )?shelfmark (.*)$");
     private static final Pattern FILE = Pattern.compile("(?s)```properties\n(.*?)```");
 
     private final String path;

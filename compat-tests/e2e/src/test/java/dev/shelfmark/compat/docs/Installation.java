@@ -18,7 +18,8 @@ import org.junit.jupiter.api.condition.OS;
 
 /**
  * Runs the commands of the pages with PostgreSQL's own programs, as they are written but for addresses and paths. The
- * administrator may create roles and databases and is no superuser, as on a managed service.
+ * administrator may create roles and databases and is no superuser, as on a managed service. The umask is 027, and
+ * the test's own user stands in for root and for Kafka's user.
  */
 final class Installation implements AutoCloseable {
 
@@ -105,7 +106,7 @@ final class Installation implements AutoCloseable {
         String step = blocksAfter(PAGE, after)
                 .get(0)
                 .replaceAll("\\?sslmode=.*", "")
-                .replace("bin/shelfmark init", "bin/shelfmark init --no-broker-check --cluster " + CLUSTER);
+                .replace("shelfmark init", "shelfmark init --no-broker-check --cluster " + CLUSTER);
         return shell(step, PASSWORD);
     }
 
@@ -125,15 +126,20 @@ final class Installation implements AutoCloseable {
         String address = server.host() + ":" + port;
         String here = commands.replaceAll("db\\.example\\.com(:5432)?", address)
                 .replace("new.example.com/kafka", address + "/moved")
-                .replace("/etc/kafka/", "");
+                .replaceAll("sudo |-o kafka |/etc/kafka/", "")
+                .replaceAll(" (?=/opt/|/usr/bin/|/etc/ssl/)", " ~/machine");
         // Without a terminal, psql reads a new password from its input.
         ProcessBuilder builder = new ProcessBuilder(
-                        "setsid", "-w", "sh", "-c", "yes \"$0\" 2> /dev/null | bash -ec \"$1\"", typed, here)
+                        "setsid", "-w", "sh", "-c", "umask 027; yes \"$0\" 2> /dev/null | bash -ec \"$1\"", typed, here)
                 .directory(directory.toFile());
         builder.environment()
                 .putAll(Map.of(
+                        "HOME",
+                        directory.toString(),
+                        "PGPASSFILE",
+                        directory.resolve(".pgpass").toString(),
                         "PATH",
-                        server.programs() + ":" + System.getenv("PATH"),
+                        directory.resolve("bin") + ":" + server.programs() + ":" + System.getenv("PATH"),
                         "PGHOST",
                         server.host(),
                         "PGPORT",

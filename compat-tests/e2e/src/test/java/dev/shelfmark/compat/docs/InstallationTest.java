@@ -82,6 +82,36 @@ final class InstallationTest {
     }
 
     @Test
+    void everybodyCanReadWhatIsInstalledUnderAStrictUmask(@TempDir Path directory) throws IOException {
+        try (Installation installation = new Installation(PostgresPrograms.find(), directory)) {
+            // Like the real archives, these have no entries for some directories, which tar then creates with the
+            // umask.
+            installation.shell("""
+                    (umask 022; mkdir -p machine/{opt,usr/bin,etc/ssl/certs} top/{bin,distribution/observability})
+                    files='top/bin/shelfmark top/distribution/observability/jmx-exporter.yml'
+                    touch $files db-ca.pem jmx_prometheus_javaagent-1.jar
+                    for name in 1 jdbc-1 dynamodb-1; do tar czf shelfmark-$name.tar.gz $files; done
+                    """, "");
+            for (String step : guide("install.md", "## 1. ").subList(0, 3)) {
+                installation.shell(step, "");
+            }
+            installation.shell(guide("dynamodb.md", "**3. Configure").get(0), "");
+            installation.shell(
+                    guide("monitoring.md", "### The brokers' metrics").get(0), "");
+
+            assertThat(directory.resolve("machine/usr/bin/shelfmark")).isRegularFile();
+            assertThat(installation.shell("find machine ! -perm -o=r -o -type d ! -perm -o=x", ""))
+                    .as("what other users cannot read")
+                    .isEmpty();
+        }
+    }
+
+    private static List<String> guide(String page, String after) {
+        return Installation.blocksAfter(
+                Pages.read(Pages.ROOT.resolve("docs/guides").resolve(page)), after);
+    }
+
+    @Test
     void theRolesCanBeCreatedByHand(@TempDir Path directory) throws IOException {
         try (Installation installation = new Installation(PostgresPrograms.find(), directory)) {
             installation.createDatabaseAndRoles("by_hand");
@@ -127,7 +157,8 @@ final class InstallationTest {
 
     private static void thePrintedBlockIsThatOfThePage(String printed, LocalPostgres server) {
         String page = Pages.read(Pages.ROOT.resolve("docs/guides/install.md"));
-        String block = page.substring(page.indexOf("## 3. ")).split("```(properties\\n)?", -1)[1];
+        String block = page.substring(page.indexOf("```properties", page.indexOf("## 3. ")))
+                .split("```(properties\\n)?", -1)[1];
         assertThat(printed)
                 .contains(block.replaceAll("\\?sslmode=.*", "")
                         .replace("db.example.com:5432", server.host() + ":" + server.port()));

@@ -147,6 +147,7 @@ final class LifecycleTest {
                         "kafka",
                         "select count(*) from shelfmark.broker_heartbeat where acknowledged_state = 'recovering'")
                 == 2);
+        run("Back up the catalogue", 1);
         run("Back up the catalogue", 0);
         run("Load a backup", 0);
         restart(1, "moved");
@@ -230,7 +231,9 @@ final class LifecycleTest {
             if (line.startsWith("shelfmark ")) {
                 printed.append(shelfmark(line.substring("shelfmark ".length())));
             } else {
-                installation.shell(line.replace("TIME", "*"), ROTATED);
+                // The daily dump has only the password that the page has saved.
+                String job = line.replace("pg_dump ", "env -u PGPASSWORD pg_dump -w ");
+                installation.shell(job.replace("TIME", "*"), ROTATED);
             }
         }
         blocksRun.add(block);
