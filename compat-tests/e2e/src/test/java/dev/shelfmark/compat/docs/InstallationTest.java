@@ -10,6 +10,10 @@ import dev.shelfmark.servers.PostgresPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -103,6 +107,39 @@ final class InstallationTest {
             assertThat(installation.shell("find machine ! -perm -o=r -o -type d ! -perm -o=x", ""))
                     .as("what other users cannot read")
                     .isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("dev.shelfmark.servers.PostgresPrograms#oldestAndDefault")
+    void aDashboardLeavesConnectionsForTheDumpAndTheChecks(Path programs, @TempDir Path directory)
+            throws IOException, SQLException {
+        List<Connection> idle = new ArrayList<>();
+        try (Installation installation = new Installation(programs, directory)) {
+            installation.choosePasswords();
+            installation.install();
+            installation.shell(
+                    guide("postgresql.md", "### A login for dashboards").get(0), Installation.PASSWORD);
+            installation.shell("psql -d kafka -U dashboard -c 'table shelfmark_audit.segments'", "");
+
+            assertThatThrownBy(() -> {
+                        while (true) {
+                            idle.add(DriverManager.getConnection(
+                                    installation.server().url("kafka"), "dashboard", Installation.PASSWORD));
+                        }
+                    })
+                    .hasMessageContaining("too many connections for role");
+
+            installation.shell(guide("lifecycle.md", "## Back up the catalogue").get(0), "");
+            assertThat(installation.shell(
+                            "SHELFMARK_PASSWORD=$PGPASSWORD shelfmark state --user shelfmark_auditor"
+                                    + " --config owner.properties --bootstrap-server none",
+                            ""))
+                    .contains("ready");
+        } finally {
+            for (Connection connection : idle) {
+                connection.close();
+            }
         }
     }
 
