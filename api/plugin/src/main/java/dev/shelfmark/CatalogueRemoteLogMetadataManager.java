@@ -26,8 +26,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If a read cannot be answered now, it throws {@link ReplicaNotAvailableException}, which brokers and clients retry.
  * It never returns an empty answer instead. On the broker's remote-log-reader threads, the exception is delayed
- * briefly, because consumers retry at once. A write reports a failure through its future. Only a new upload on a
- * broker that has lost touch with its controller gets that exception too, so that Kafka does not count a failed upload.
+ * briefly, because consumers retry at once. A write reports a failure through its future. Only a new upload that has
+ * to wait, because the broker has lost touch with its controller or the replica lacks its earlier leader epochs, gets that
+ * exception too, so that Kafka does not count a failed upload.
  *
  * <p>Thread-safe. Before {@link #configure}, reads and writes throw {@link IllegalStateException}.
  */
@@ -132,8 +133,8 @@ public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManag
     }
 
     /**
-     * Returns whether Kafka may use a partition. Never blocks or throws, because an exception would end Kafka's task
-     * for good.
+     * Returns whether Kafka may use a partition. Never waits for the database, and never throws, because an exception
+     * would end Kafka's task for good.
      */
     @Override
     public boolean isReady(TopicIdPartition partition) {

@@ -170,13 +170,13 @@ public final class RlmmConfig {
                         STRING,
                         "",
                         LOW,
-                        "The directory for the journal, from which the broker replays commits that the database has lost. The journal takes about 50 MiB at most. Each broker needs a directory of its own, on a disk that survives restarts. The directory is created if necessary, and must not be a subdirectory of a log directory. If this is empty, the broker uses its first log directory.")
+                        "The directory for the journal, from which the broker replays commits that the database has lost, and for its notes of replicas that are joining. The journal takes about 50 MiB at most. Each broker needs a directory of its own, on a disk that survives restarts. The directory is created if necessary, and must not be a subdirectory of a log directory. If this is empty, the broker uses its first log directory.")
                 .define(
                         RETENTION_PROTECTION_ENABLE,
                         BOOLEAN,
                         true,
                         LOW,
-                        "Whether the plugin leaves segments out of the lists that Kafka's retention gets, so that `retention.bytes` deletes no more than it should, for example while deletions fail. If this is false, retention gets its lists unchanged, as with Kafka's own manager, the copy task sees the copies of expired records too, and `shelfmark check` prints a note. Restoring a database backup can then lose records, unless you first lift `retention.bytes` (docs/guides/recovery.md). A leader that is cut off from Kafka then goes on deleting, too.")
+                        "Whether the plugin leaves segments out of the lists that Kafka's retention gets, so that `retention.bytes` deletes no more than it should, for example while deletions fail. If this is false, retention gets its lists unchanged, as with Kafka's own manager, the copy task sees the copies of expired records too, and `shelfmark check` prints a note. Restoring a database backup can then lose records, unless you first lift `retention.bytes` (docs/guides/recovery.md). A leader that is cut off from Kafka then goes on deleting, too. Joins are no longer noted or reported, and a late leader deletes tiered records at once, so replace any late replicas first (docs/guides/late-replicas.md).")
                 .define(
                         MIGRATION_LEASE_MS,
                         LONG,

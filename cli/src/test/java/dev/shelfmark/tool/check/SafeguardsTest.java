@@ -167,8 +167,8 @@ final class SafeguardsTest extends TieredCluster {
 
     private static Row ofBroker(Safeguard safeguard) {
         FindingCause finding = switch (safeguard) {
-            case JOURNAL, CHECKPOINT -> FindingCause.UNPROTECTED_BROKER;
-            case LOG_COMPARISON, THREAD_NAMES, RETENTION, DURABLE_COMMITS, STATEMENT_TIMEOUT, UNKNOWN ->
+            case JOURNAL, CHECKPOINT, LEADER_EPOCHS -> FindingCause.UNPROTECTED_BROKER;
+            case LOG_COMPARISON, THREAD_NAMES, RETENTION, DURABLE_COMMITS, STATEMENT_TIMEOUT, JOIN_NOTES, UNKNOWN ->
                 FindingCause.DEGRADED_BROKER;
             case PERSISTENT_STATE, TESTED_KAFKA, LEAST_PRIVILEGE, RETENTION_PROTECTION, CONTROLLER_CONTACT -> null;
         };

@@ -35,7 +35,7 @@ public record Problem(
         PAUSED_BROKER,
         /** A broker is silent, because it has paused tiered storage, is cut off, or runs another manager. */
         SILENT_BROKER,
-        /** Records can be lost if the broker stops and the database loses commits. */
+        /** One more mishap can lose records, for example if the broker stops and the database loses commits. */
         UNPROTECTED_BROKER,
         /** A broker is less well protected than it should be. */
         DEGRADED_BROKER,

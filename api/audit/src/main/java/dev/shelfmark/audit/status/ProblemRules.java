@@ -175,8 +175,8 @@ record ProblemRules(ClusterStatus status) {
 
     private static Kind kindOf(Safeguard safeguard) {
         return switch (safeguard) {
-            case JOURNAL, CHECKPOINT -> Kind.UNPROTECTED_BROKER;
-            case LOG_COMPARISON, THREAD_NAMES, RETENTION, DURABLE_COMMITS, STATEMENT_TIMEOUT, UNKNOWN ->
+            case JOURNAL, CHECKPOINT, LEADER_EPOCHS -> Kind.UNPROTECTED_BROKER;
+            case LOG_COMPARISON, THREAD_NAMES, RETENTION, DURABLE_COMMITS, STATEMENT_TIMEOUT, JOIN_NOTES, UNKNOWN ->
                 Kind.DEGRADED_BROKER;
             case PERSISTENT_STATE, TESTED_KAFKA, LEAST_PRIVILEGE, RETENTION_PROTECTION, CONTROLLER_CONTACT -> Kind.NOTE;
         };

@@ -101,6 +101,17 @@ public enum BrokerThread {
         return current() == OTHER;
     }
 
+    /** Whether the calling thread certainly runs a leader's uploads or its retention. */
+    public static boolean runsALeadersTask() {
+        BrokerThread caller = current();
+        return caller == COPY || caller == RETENTION;
+    }
+
+    /** The same, but also true of a thread with an unknown name. */
+    public static boolean mayRunALeadersTask() {
+        return COPY.mayBeCalling() || RETENTION.mayBeCalling();
+    }
+
     public static ReadPolicy currentReadPolicy() {
         return current().readPolicy();
     }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -34,14 +35,17 @@ public final class LogDirectories implements LocalLogs {
     private static final Pattern EPOCH_ROW = Pattern.compile("-?\\d+ -?\\d+");
     private static final Pattern LOG_START_ROW = Pattern.compile("\\S+ \\d+ -?\\d+");
     private static final Pattern SEGMENT = Pattern.compile("\\d{20}\\.log");
-    private static final Pattern ABANDONED = Pattern.compile("(.+)\\.[^.-]+-(stray|delete)");
+    private static final Pattern SUFFIXED = Pattern.compile("(.+)\\.[^.-]+-(stray|delete|future)");
+    private static final String FUTURE = "-future";
+    private static final String LOG_STARTS = "log-start-offset-checkpoint";
+    private static final String PARTITION_METADATA = "partition.metadata";
 
-    /** The partitions that had a stray or deleted log in a log directory, at a modification time of that directory. */
-    private record Abandoned(long modifiedMs, Set<String> partitions) {}
+    /** The stray, deleted and future folders of each partition in a log directory, at a modification time of that directory. */
+    private record Listing(long modifiedMs, Map<String, List<Path>> suffixed) {}
 
     private final Path first;
     private final int brokerId;
-    private final Map<Path, Abandoned> abandoned = new ConcurrentHashMap<>();
+    private final Map<Path, Listing> listings = new ConcurrentHashMap<>();
 
     /** The log directories that the MBeans name, or an empty list if they have not named any yet. */
     private volatile List<Path> named = List.of();
@@ -153,29 +157,92 @@ public final class LogDirectories implements LocalLogs {
         return folders;
     }
 
+    /**
+     * Reads each folder that a replica has in the known log directories, including the copy of an unfinished move.
+     *
+     * @throws IOException if a folder cannot be read, for example because Kafka is just renaming it
+     */
+    public List<ReplicaFolder> replicaFolders(String topic, PartitionKey key) throws IOException {
+        // The future folders come first, so that one that Kafka renames meanwhile is found under its new name.
+        List<Path> candidates = suffixedFolders(topic + "-" + key.partition())
+                .filter(LogDirectories::isFuture)
+                .collect(Collectors.toCollection(ArrayList::new));
+        all().forEach(directory -> candidates.add(directory.resolve(topic + "-" + key.partition())));
+        try {
+            List<ReplicaFolder> found = new ArrayList<>();
+            for (Path log : candidates) {
+                if (isLogOf(key, log)) {
+                    long localStart = firstLocalOffset(log);
+                    List<EpochOffset> epochs = epochStarts(log);
+                    long epochsStart =
+                            epochs.isEmpty() ? localStart : epochs.get(0).offset();
+                    // The log start offset is read last, so that an expiry cannot make the epochs look late.
+                    found.add(
+                            new ReplicaFolder(provenLogStart(log, topic, key), epochsStart, localStart, isFuture(log)));
+                }
+            }
+            return found;
+        } catch (IllegalArgumentException e) {
+            throw unknownFormat(e);
+        }
+    }
+
+    /**
+     * Returns an offset that the log start offset has certainly reached. Unlike {@link #logStart}, this never relies on
+     * the epochs, but falls back to the checkpoint that Kafka writes once a minute.
+     */
+    private long provenLogStart(Path log, String topic, PartitionKey key) throws IOException {
+        LogMetrics metrics = new LogMetrics(topic, key.partition());
+        OptionalLong measured = metrics.logStartOffset();
+        if (measured.isPresent() && !hasNamesake(log) && describes(metrics, log) && !Jmx.isJvmShuttingDown()) {
+            return measured.getAsLong();
+        }
+        // A checkpoint that is older than the folder may describe a deleted topic of the same name.
+        Path checkpoint = log.resolveSibling(LOG_STARTS);
+        long createdMs = log.resolve(PARTITION_METADATA).toFile().lastModified();
+        if (createdMs == 0 || checkpoint.toFile().lastModified() < createdMs) {
+            return 0;
+        }
+        String prefix = topic + " " + key.partition() + " ";
+        return Files.readAllLines(checkpoint).stream()
+                .filter(line -> line.startsWith(prefix))
+                .mapToLong(line -> Long.parseLong(line.substring(prefix.length())))
+                .findFirst()
+                .orElse(0);
+    }
+
     /** Whether the broker has a stray or deleted log of the same name, such as {@code orders-0.5a1b-stray}. */
     private boolean hasNamesake(Path log) {
+        return suffixedFolders(log.getFileName().toString()).anyMatch(folder -> !isFuture(folder));
+    }
+
+    private static boolean isFuture(Path folder) {
+        return folder.toString().endsWith(FUTURE);
+    }
+
+    private Stream<Path> suffixedFolders(String partition) {
         return all().stream()
-                .anyMatch(directory ->
-                        abandonedIn(directory).contains(log.getFileName().toString()));
+                .flatMap(directory -> listing(directory).suffixed().getOrDefault(partition, List.of()).stream());
     }
 
     /** All partitions share a listing until the directory changes, which Kafka's checkpoints do every few seconds. */
-    private Set<String> abandonedIn(Path directory) {
+    private Listing listing(Path directory) {
         long modifiedMs = directory.toFile().lastModified();
-        Abandoned known = abandoned.get(directory);
+        Listing known = listings.get(directory);
         if (known == null || known.modifiedMs() != modifiedMs) {
             // Kafka loads no log from a directory that cannot be listed.
-            Set<String> partitions = Stream.ofNullable(directory.toFile().list())
+            Map<String, List<Path>> suffixed = Stream.ofNullable(
+                            directory.toFile().list())
                     .flatMap(Stream::of)
-                    .map(ABANDONED::matcher)
+                    .map(SUFFIXED::matcher)
                     .filter(Matcher::matches)
-                    .map(name -> name.group(1))
-                    .collect(Collectors.toSet());
-            known = new Abandoned(modifiedMs, partitions);
-            abandoned.put(directory, known);
+                    .collect(Collectors.groupingBy(
+                            name -> name.group(1),
+                            Collectors.mapping(name -> directory.resolve(name.group()), Collectors.toList())));
+            known = new Listing(modifiedMs, suffixed);
+            listings.put(directory, known);
         }
-        return known.partitions();
+        return known;
     }
 
     /**
@@ -214,11 +281,35 @@ public final class LogDirectories implements LocalLogs {
         if (!directories.isEmpty()) {
             throw new IOException("its folder is in none of the log directories " + directories);
         }
-        if (Files.exists(first.resolve(META_PROPERTIES))) {
-            throw new IOException("its folder is not in " + first + ", and the other log directories are unknown,"
-                    + " because JMX does not show " + MBEANS + "; check metrics.jmx.include and metrics.jmx.exclude");
+        if (belongToABroker()) {
+            throw notInTheKnownDirectory();
         }
         return Optional.empty();
+    }
+
+    /** Whether the plugin runs in a broker, rather than in a benchmark, for example. */
+    public boolean belongToABroker() {
+        return Files.exists(first.resolve(META_PROPERTIES)) || areAllKnown();
+    }
+
+    /** False if a JMX filter hides the log directories, so that we know only the first. */
+    public boolean areAllKnown() {
+        return !named().isEmpty();
+    }
+
+    /** Whether a failing or unmounted disk keeps us from seeing if it has a folder of this partition. */
+    public boolean mayConceal(String topic, int partition) {
+        return all().stream().anyMatch(directory -> {
+            Path folder = directory.resolve(topic + "-" + partition);
+            boolean isCertain = Files.exists(folder) || Files.notExists(folder);
+            return !isCertain || !Files.isReadable(directory.resolve(META_PROPERTIES));
+        });
+    }
+
+    /** Explains a missing folder if not {@linkplain #areAllKnown all log directories are known}. */
+    public IOException notInTheKnownDirectory() {
+        return new IOException("its folder is not in " + first + ", and the other log directories are unknown,"
+                + " because JMX does not show " + MBEANS + "; check metrics.jmx.include and metrics.jmx.exclude");
     }
 
     /**
@@ -226,7 +317,7 @@ public final class LogDirectories implements LocalLogs {
      * moment after creating the folder.
      */
     private static boolean isLogOf(PartitionKey key, Path log) throws IOException {
-        Path file = log.resolve("partition.metadata");
+        Path file = log.resolve(PARTITION_METADATA);
         if (!Files.exists(file)) {
             return Files.isDirectory(log);
         }
@@ -288,7 +379,7 @@ public final class LogDirectories implements LocalLogs {
     public int countTieredLogs() throws IOException {
         int count = 0;
         for (Path directory : all()) {
-            Path file = directory.resolve("log-start-offset-checkpoint");
+            Path file = directory.resolve(LOG_STARTS);
             // After the version and the count, each line has a topic, a partition and an offset.
             for (String[] words : Files.exists(file) ? rows(file, "0", 2, LOG_START_ROW) : List.<String[]>of()) {
                 if (startsBeforeItsSegments(directory, words)) {

@@ -9,6 +9,7 @@ import dev.shelfmark.plugin.broker.ControllerContact;
 import dev.shelfmark.plugin.broker.LogStartProtection;
 import dev.shelfmark.plugin.broker.MetadataThread;
 import dev.shelfmark.plugin.broker.RetentionCycles;
+import dev.shelfmark.plugin.join.LateReplicas;
 import dev.shelfmark.plugin.writes.DeletionWrites;
 import dev.shelfmark.plugin.writes.WriteRequest;
 import java.util.ArrayList;
@@ -31,8 +32,8 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 /**
  * The entry point for Kafka's reads, writes and leadership callbacks. Each method implements one call for both sources
  * of truth, and the {@link Bridge} chooses between them. Lists also pass through {@link RetentionCycles} and
- * {@link LogStartProtection}, which keep Kafka from deleting too much, and {@link ControllerContact} holds back a leader
- * that Kafka may have replaced. Thread-safe.
+ * {@link LogStartProtection}, which keep Kafka from deleting too much. {@link ControllerContact} holds back a leader
+ * that Kafka may have replaced, and {@link LateReplicas} one that lacks its earlier epochs. Thread-safe.
  */
 public final class BrokerCalls {
 
@@ -44,6 +45,7 @@ public final class BrokerCalls {
     private final RetentionCycles retention;
     private final LogStartProtection logStart;
     private final ControllerContact contact;
+    private final LateReplicas lateReplicas;
 
     public BrokerCalls(
             Bridge bridge,
@@ -52,7 +54,8 @@ public final class BrokerCalls {
             DeletionWrites deletions,
             RetentionCycles retention,
             LogStartProtection logStart,
-            ControllerContact contact) {
+            ControllerContact contact,
+            LateReplicas lateReplicas) {
         this.bridge = bridge;
         this.reads = reads;
         this.announcements = announcements;
@@ -60,12 +63,14 @@ public final class BrokerCalls {
         this.retention = retention;
         this.logStart = logStart;
         this.contact = contact;
+        this.lateReplicas = lateReplicas;
     }
 
     public CompletableFuture<Void> add(RemoteLogSegmentMetadata segment) {
         String call = "add";
         contact.checkUpload(call);
         TopicIdPartition partition = segment.topicIdPartition();
+        lateReplicas.check(partition);
         retention.onUpload(segment);
         return bridge.write(new WriteRequest(
                 call, partition, KafkaMapping.event(segment), topic -> topic.addRemoteLogSegmentMetadata(segment)));
@@ -91,10 +96,12 @@ public final class BrokerCalls {
 
     public Optional<RemoteLogSegmentMetadata> lookup(TopicIdPartition partition, int epoch, long offset)
             throws RemoteStorageException {
-        return read(
+        Optional<RemoteLogSegmentMetadata> found = read(
                 Read.LOOKUP,
                 () -> reads.lookup(partition, epoch, offset),
                 topic -> topic.remoteLogSegmentMetadata(partition, epoch, offset));
+        found.ifPresent(segment -> lateReplicas.onLookup(partition, segment));
+        return found;
     }
 
     public Optional<RemoteLogSegmentMetadata> nextWithTxnIndex(TopicIdPartition partition, int epoch, long offset)
@@ -122,6 +129,10 @@ public final class BrokerCalls {
         if (!isDeletion) {
             contact.checkRetention(Read.LIST.label);
         }
+        // With ZooKeeper, any request handler may delete a topic. A renamed task is stopped at the list of an epoch.
+        if (BrokerThread.runsALeadersTask()) {
+            lateReplicas.check(partition);
+        }
         try {
             Iterator<RemoteLogSegmentMetadata> segments = read(
                     Read.LIST,
@@ -138,6 +149,9 @@ public final class BrokerCalls {
 
     public Iterator<RemoteLogSegmentMetadata> list(TopicIdPartition partition, int epoch)
             throws RemoteStorageException {
+        if (BrokerThread.mayRunALeadersTask()) {
+            lateReplicas.check(partition);
+        }
         if (!retention.isRunningOn(partition)
                 && LogStartProtection.appliesToCaller()
                 && mustHideSegments(partition, epoch)) {
@@ -209,6 +223,7 @@ public final class BrokerCalls {
         metadataThread.onAnnouncement();
         retention.onBecomeLeader(leaders);
         retention.onResignation(followers);
+        lateReplicas.onLeadershipChanges(leaders, followers);
         announcements.onLeadershipChanges(leaders, followers);
         bridge.onLeadershipChanges(leaders, followers);
     }
@@ -216,14 +231,19 @@ public final class BrokerCalls {
     /** Forgets partitions that this broker no longer has. Never blocks or throws. */
     public void onStopPartitions(Set<TopicIdPartition> partitions) {
         retention.onStopPartitions(partitions);
+        lateReplicas.onStopPartitions(partitions);
         announcements.onStopPartitions(partitions);
         bridge.onStopPartitions(partitions);
     }
 
-    /** Returns whether the source of truth can answer for a partition. Never blocks or throws. */
+    /** Returns whether Kafka may use a partition. Never waits for the store, and never throws. */
     public boolean isReady(TopicIdPartition partition) {
         // Each of Kafka's tasks begins with this call, so the thread's previous retention cycle is over.
         retention.end();
+        // Refusing the lists is not enough, because a leader without any epoch moves its log start offset unasked.
+        if (BrokerThread.runsALeadersTask() && lateReplicas.mustWait(partition)) {
+            return false;
+        }
         return bridge.isReady(partition);
     }
 }

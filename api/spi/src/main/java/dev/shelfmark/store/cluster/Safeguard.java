@@ -36,6 +36,10 @@ public enum Safeguard {
     RETENTION_PROTECTION,
     /** The broker notices when it is cut off from its controller, and holds back retention for as long as that lasts. */
     CONTROLLER_CONTACT,
+    /** Each replica that began to join from the remote tier has its earlier leader epochs, so it can tier if it leads. */
+    LEADER_EPOCHS,
+    /** The broker's notes of such joins, without which it cannot hold back a replica that lacks those epochs. */
+    JOIN_NOTES,
     /** A safeguard that only a newer release knows. Brokers never report this constant. */
     UNKNOWN;
 
