@@ -86,7 +86,7 @@ final class LateEpochsTest extends WatchedTopic {
         assertThat(check.values("command")).containsExactly("");
         assertThat(check.out()).contains("broker 3 knows no leader epoch for the log start offset 0");
         assertThat(check.err())
-                .containsIgnoringWhitespaces("may already be gone", "Elect an in-sync replica", "versioning");
+                .containsIgnoringWhitespaces("may already be gone", "first copy the objects", "all late replicas");
         assertThat(shell.brokers.probes).as("the healthy topic's probe").hasSize(1);
     }
 

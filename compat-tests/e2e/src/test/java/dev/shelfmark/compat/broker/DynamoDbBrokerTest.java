@@ -19,6 +19,9 @@ class DynamoDbBrokerTest {
     class LostRecords extends LostRecordsScenarios {}
 
     @Nested
+    class NewReplica extends NewReplicaScenarios {}
+
+    @Nested
     class Deletion extends DeletionScenarios {}
 
     @Nested

@@ -226,7 +226,7 @@ abstract class KafkaScenarios {
 
     /** Returns a new, empty log directory for the broker that has this one. */
     static Path formattedLike(Path logDirectory) throws IOException {
-        Path added = Files.createDirectory(logDirectory.resolveSibling("new-disk"));
+        Path added = Files.createTempDirectory(logDirectory.getParent(), "new-disk");
         Files.write(
                 added.resolve("meta.properties"),
                 Files.readAllLines(logDirectory.resolve("meta.properties")).stream()

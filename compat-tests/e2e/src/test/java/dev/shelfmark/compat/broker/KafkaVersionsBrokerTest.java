@@ -85,9 +85,17 @@ final class KafkaVersionsBrokerTest {
         }
     }
 
-    /** These come late, because they also examine the calls of the scenarios before them. */
     @Nested
     @Order(5)
+    class Joins extends JoinScenarios {
+        Joins() {
+            super(KafkaVersionsBrokerTest.this.shared);
+        }
+    }
+
+    /** These come late, because they also examine the calls of the scenarios before them. */
+    @Nested
+    @Order(6)
     class Threads extends ThreadScenarios {
         Threads() {
             super(KafkaVersionsBrokerTest.this.shared);
@@ -95,7 +103,7 @@ final class KafkaVersionsBrokerTest {
     }
 
     @Nested
-    @Order(6)
+    @Order(7)
     class StartAndStop extends StartAndStopScenarios {
         StartAndStop() {
             super(KafkaVersionsBrokerTest.this.shared);

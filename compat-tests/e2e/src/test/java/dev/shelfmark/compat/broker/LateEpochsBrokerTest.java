@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.awaitility.Awaitility;
@@ -30,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A leader's epochs begin after its log start offset. Consumers from the beginning are stuck, {@code check} says so
- * without a probe, and the cures in docs/guides/troubleshooting.md lose no record.
+ * without a probe, and the cures in the guides lose no record.
  */
 @Tag("long-commands")
 @Timeout(600)
@@ -71,11 +72,12 @@ final class LateEpochsBrokerTest {
         log.elect(LATE);
         assertStuck(log);
 
-        assertThat(log.guide().isLate(LATE)).isTrue();
-        assertThat(log.guide().isLate(HEALTHY)).isFalse();
-        log.guide().electAndRead(HEALTHY, LATE);
+        assertThat(log.guide().cure().collectLate()).singleElement().asString().contains(" 0 " + LATE + " ");
+        log.guide().cure().elect();
+        log.topic().awaitLeader(0, broker -> broker.id() == HEALTHY);
         assertReadable(log, 0, RECORDS);
 
+        removeTheLateReplica(log);
         rebuildAndElectTheLateReplica(log);
         assertReadable(log, 0, RECORDS);
     }
@@ -100,10 +102,12 @@ final class LateEpochsBrokerTest {
 
         // A new replica takes its epochs from the segment before the leader's disk, which the late replica has
         // uploaded.
-        log.guide().removeAndAddBack(HEALTHY, LATE);
+        log.guide().cure().collectLate();
+        removeTheLateReplica(log);
+        log.guide().cure().addBack();
         assertThat(log.guide().isLate(LATE)).isTrue();
 
-        log.guide().reassign(HEALTHY);
+        removeTheLateReplica(log);
         log.topic().configure("local.retention.ms", "1000");
         log.topic().await(0, "tiered although it is idle", now -> now.localStart() == 1000);
         rebuildAndElectTheLateReplica(log);
@@ -117,7 +121,7 @@ final class LateEpochsBrokerTest {
         assertThat(log.guide().allowsDeletionBefore(log.guide().epochsStart(LATE)))
                 .isFalse();
 
-        log.guide().reassign(LATE, HEALTHY);
+        log.topic().moveTo(0, List.of(LATE, HEALTHY));
 
         electAndReplaceTheLateReplica(log);
     }
@@ -171,8 +175,13 @@ final class LateEpochsBrokerTest {
         }
     }
 
+    private static void removeTheLateReplica(Log log) throws IOException {
+        log.guide().cure().readAndRemove();
+        eventually("the replica to go", () -> assertThat(log.lateEpochsFile()).doesNotExist());
+    }
+
     private static void rebuildAndElectTheLateReplica(Log log) throws IOException {
-        log.guide().removeAndAddBack(HEALTHY, LATE);
+        log.guide().cure().addBack();
         assertThat(log.guide().isLate(LATE)).isFalse();
         log.elect(LATE);
     }

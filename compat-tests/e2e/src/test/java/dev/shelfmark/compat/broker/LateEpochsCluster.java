@@ -110,6 +110,8 @@ final class LateEpochsCluster implements AutoCloseable {
         Broker late = brokers.cluster().broker(LATE);
         late.kill();
         Files.move(outOfReach, objects);
+        // Without its note, the half-joined replica is like one that was late before the plugin noted joins.
+        Files.deleteIfExists(new StalledJoins(late).notes());
         Files.delete(lostFile.lateEpochsFile());
         Files.delete(lostEverywhere.lateEpochsFile());
         // The broker now recovers epochs from all its segments, whenever its last checkpoint was.
@@ -161,20 +163,6 @@ final class LateEpochsCluster implements AutoCloseable {
                 () -> assertThat(log.lateEpochsFile()).content().contains("0 780"));
     }
 
-    /** Returns a log that is only on the healthy broker, with {@link #RECORDS} records in each epoch. */
-    Log withThreeEpochs(String name) {
-        Log log = create(TopicSpec.named(name, HEALTHY, LATE));
-        log.ledger().write(RECORDS);
-        log.topic().awaitTiered(0);
-        log.elect(LATE);
-        log.ledger().write(RECORDS);
-        log.topic().awaitTiered(0);
-        log.topic().moveTo(0, List.of(HEALTHY));
-        log.ledger().write(RECORDS);
-        log.topic().awaitTiered(0);
-        return log;
-    }
-
     private void rollAfter(Duration age, int broker) {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(broker));
         AlterConfigOp change = new AlterConfigOp(
@@ -188,7 +176,7 @@ final class LateEpochsCluster implements AutoCloseable {
     }
 
     /** A new replica skips the tiered offsets first, and only then tries to read their epochs from the bucket. */
-    void beginToJoin(Log log, Integer... replicas) {
+    private void beginToJoin(Log log, Integer... replicas) {
         var move = Map.of(log.topic().partition(0), Optional.of(new NewPartitionReassignment(List.of(replicas))));
         Kafka.answer(brokers.cluster().admin().alterPartitionReassignments(move).all(), "adding a replica");
         // Without this checkpoint, the replica would begin anew after the kill.
@@ -211,10 +199,6 @@ final class LateEpochsCluster implements AutoCloseable {
         Log log = new Log(topic, new Ledger(topic, 0), new LateEpochsGuide(topic, brokers.kafka()));
         logs.put(spec.name(), log);
         return log;
-    }
-
-    Manager manager() {
-        return manager;
     }
 
     Log log(String topic) {

@@ -13,8 +13,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Test;
 
 /**
- * A new replica starts after the last tiered segment (KIP-1023), not at the leader's first local one. It must look up a
- * segment that another broker has just finished.
+ * A new replica starts from the remote tier.
  */
 abstract class NewReplicaScenarios {
 
@@ -32,6 +31,37 @@ abstract class NewReplicaScenarios {
                 change + " " + FROM_LAST_TIERED);
     }
 
+    @Test
+    void waitsAsTheLeaderIfARestartOfTheOldLeaderHasEndedItsStalledJoin(TwoBrokers brokers) {
+        TieredTopic topic = brokers.create(TopicSpec.named("stalled-join", 1));
+        StalledJoins joins = new StalledJoins(brokers.broker(2));
+        try (Ledger ledger = new Ledger(topic, 0)) {
+            ledger.write(300);
+            topic.configure("local.retention.ms", "1000");
+            topic.await(0, "tiered although it is idle", now -> now.localStart() == now.end());
+            joins.reassign(topic, 1, 2);
+            brokers.cluster().restart(brokers.broker(1));
+            topic.awaitInSync(0, Set.of(1, 2));
+            joins.correctAccess(topic);
+
+            topic.lead(0, 2, List.of(2, 1));
+
+            TwoBrokers.eventually(
+                    "the warning",
+                    () -> assertThat(check(brokers)).contains("late leader of 1 partition (stalled-join-0)"));
+            topic.moveTo(0, List.of(1));
+            assertThat(ledger.verify().records()).isEqualTo(300);
+            TwoBrokers.eventually("its end", () -> assertThat(check(brokers)).doesNotContain(topic.name()));
+        }
+    }
+
+    private static String check(TwoBrokers brokers) {
+        return brokers.command()
+                .run("check", "--no-probe", "--only", "SAFEGUARD_OFF", "--output", "csv")
+                .output();
+    }
+
+    /** With KIP-1023, the replica must look up a segment that another broker has just finished. */
     @Test
     void startsAfterTheLastTieredSegment(TwoBrokers brokers) {
         // Tiered segments stay on the leader's disk for a while. Without KIP-1023, a replica would copy them.

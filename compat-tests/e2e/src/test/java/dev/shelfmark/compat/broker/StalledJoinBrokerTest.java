@@ -1,22 +1,27 @@
 package dev.shelfmark.compat.broker;
 
-import static dev.shelfmark.compat.broker.LateEpochsCluster.HEALTHY;
-import static dev.shelfmark.compat.broker.LateEpochsCluster.LATE;
-import static dev.shelfmark.compat.broker.LateEpochsCluster.RECORDS;
 import static dev.shelfmark.compat.broker.TwoBrokers.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.shelfmark.compat.broker.LateEpochsCluster.Log;
-import dev.shelfmark.compat.broker.WatchedCluster.Manager;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
-import dev.shelfmark.compat.remote.FileSystemRemoteStorageManager;
+import dev.shelfmark.compat.remote.StorageControl;
+import dev.shelfmark.compat.remote.StoragePoint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Clock;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Node;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -24,174 +29,332 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A broker gets replicas while it cannot read the bucket, and is restarted to correct that. */
+/** Broker 2 of three gets replicas while it cannot read the bucket, and is restarted to correct that. */
 @Tag("long-commands")
-@Timeout(900)
+@Timeout(1200)
 @ParameterizedClass(name = "{0}")
-@MethodSource("dev.shelfmark.compat.broker.LateEpochsBrokerTest#clusters")
+@MethodSource("clusters")
 final class StalledJoinBrokerTest {
 
-    private static final String BUCKET = "rsm.config." + FileSystemRemoteStorageManager.DIRECTORY;
+    private static final int PER_EPOCH = 200;
+    private static final int RECORDS = 3 * PER_EPOCH;
+    private static final String PROTECTION = "rlmm.config.retention.protection.enable";
 
-    private final LateEpochsCluster cluster;
+    private final ClusterUnderTest shared;
+    private final Map<TieredTopic, Ledger> ledgers = new HashMap<>();
+    private Broker late;
+    private StalledJoins joins;
+    private LateReplicasGuide guide;
 
     @TempDir
     private Path directory;
 
-    StalledJoinBrokerTest(LateEpochsCluster cluster) {
-        this.cluster = cluster;
+    StalledJoinBrokerTest(ClusterUnderTest shared) {
+        this.shared = shared;
+    }
+
+    static Stream<ClusterUnderTest> clusters() {
+        return KafkaVersionsBrokerTest.namedOr("4.4.0,3.9.2")
+                .map(kafka -> new ClusterUnderTest(kafka, "stalled-join", StalledJoinBrokerTest::start));
+    }
+
+    private static TestCluster start(ClusterUnderTest parts) {
+        return TestCluster.builder()
+                .kafka(parts.kafka())
+                .brokers(3)
+                .twoLogDirectories()
+                // So that a kill always comes before the next checkpoint.
+                .brokerConfig("log.flush.start.offset.checkpoint.interval.ms", "3600000")
+                .nodeConfig("broker.session.timeout.ms", "9000")
+                .catalogue(parts.catalogue().brokerProperties())
+                .startAsNew(parts.catalogue());
+    }
+
+    @BeforeEach
+    void startBrokers() {
+        SkippedBackEnds.abortIfNamed("postgres");
+        late = shared.withAllBrokers().broker(2);
+        joins = new StalledJoins(late);
+        guide = new LateReplicasGuide(new GuideShell(shared.cluster(), shared.kafka(), directory), "\\S+");
+    }
+
+    @AfterEach
+    void deleteTopics() {
+        ledgers.values().forEach(Ledger::close);
+        ledgers.keySet().forEach(TieredTopic::delete);
     }
 
     @Test
-    void onlyTheGuidesStepsKeepTheRecords() throws IOException {
-        SkippedBackEnds.abortIfNamed("postgres");
-        Log neglected = cluster.withThreeEpochs("neglected");
-        Log beforeRestart = cluster.withThreeEpochs("before-restart");
-        Log idle = fullyTiered(cluster.withThreeEpochs("idle"));
-        Log afterRestart = fullyTiered(cluster.withThreeEpochs("after-restart"));
-        Log moved = cluster.withThreeEpochs("moved");
-        TestCluster brokers = neglected.topic().cluster();
-        Broker joining = brokers.broker(LATE);
-        joining.configure(BUCKET, directory.resolve("wrong-bucket").toString());
-        brokers.restart(joining);
-        verifyAccess(neglected, joining).exits(1);
-        List.of(neglected, idle, beforeRestart, afterRestart).forEach(log -> cluster.beginToJoin(log, HEALTHY, LATE));
-        assertThat(joining.logLines("Error building remote log auxiliary state"))
-                .isNotEmpty();
+    void lateLeadersDeleteNothingAndOneProcedureCuresTheBroker() throws IOException {
+        TieredTopic busy = inThreeEpochs("busy", 1, 3);
+        TieredTopic idle = fullyTiered(inThreeEpochs("idle", 1, 3));
+        TieredTopic moved = inThreeEpochs("moved", 1, 2);
+        TieredTopic alone = inThreeEpochs("alone", 1, 3);
+        TieredTopic unproven = inThreeEpochs("unproven", 1, 3);
+        List<TieredTopic> led = List.of(busy, idle, moved, alone);
+        List.of(busy, moved).forEach(topic -> topic.configure("min.insync.replicas", "2"));
+        joins.reassign(alone, 2);
+        becomeLate(List.of(busy, idle, unproven), moved);
+        alone.awaitInSync(0, Set.of(2));
 
-        cancelJoins(moved);
-        joining.configure(BUCKET, brokers.remoteTier().toString());
-        Files.writeString(
-                joining.propertiesFile(), "\n" + BUCKET + "=" + brokers.remoteTier(), StandardOpenOption.APPEND);
-        stopAndEmpty(beforeRestart, joining);
-        joining.start();
-        awaitRebuilt(beforeRestart);
-        afterRestart.topic().awaitInSync(0, Set.of(HEALTHY, LATE));
-        verifyAccess(neglected, joining).exits(0);
-        rebuildWhileTheLeaderIsDown(afterRestart, joining);
-        List.of(neglected, idle, beforeRestart).forEach(log -> log.topic().awaitInSync(0, Set.of(HEALTHY, LATE)));
+        awaitWarning("late follower of 4 partitions (busy-0, idle-0, moved-0, and others");
+        assertThat(late.logLines("(busy-0, idle-0, moved-0, unproven-0)")).isNotEmpty();
 
-        moved.guide().reassign(LATE);
-        List.of(beforeRestart, afterRestart).forEach(log -> log.elect(LATE));
-        loseAndRestoreRecords(neglected, joining);
-        loseAllRecords(idle);
-        for (Log log : List.of(beforeRestart, afterRestart, moved)) {
-            // A leader gives records up before its first upload.
-            log.ledger().write(RECORDS);
-            assertThat(log.topic().awaitTiered(0).start()).isZero();
-            assertThat(log.ledger().verify().records()).isEqualTo(4 * RECORDS);
-        }
-    }
+        Map<TieredTopic, Set<String>> objects = objectsOf(led);
+        electLate(busy, idle, moved);
+        List.of(busy, moved, alone).forEach(topic -> ledger(topic).write(PER_EPOCH));
+        awaitWarning("late leader of 4 partitions");
+        killAndRestart();
+        electLate(busy, idle, moved);
+        awaitWarning("late leader of 4 partitions");
+        assertThat(guide.collectLate()).hasSize(5);
+        assertThat(led).allSatisfy(topic -> assertThat(topic.offsets(0).start()).isZero());
+        objects.forEach((topic, before) -> assertThat(topic.remoteSegments(0)).containsAll(before));
+        assertThat(alone.remoteSegments(0)).isEqualTo(objects.get(alone));
 
-    private static Log fullyTiered(Log log) {
-        log.topic().configure("local.retention.ms", "1000");
-        log.topic().await(0, "tiered although it is idle", now -> now.localStart() == now.end());
-        log.topic().configure("local.retention.ms", "-2");
-        return log;
-    }
+        removeWhatCanBeSpared(unproven);
+        guide.lendSpareReplicas();
+        guide.readAndRemove();
+        guide.addBack();
+        saveAndGiveUpTheEarlierRecords(alone);
+        assertThat(guide.collectLate()).isEmpty();
+        guide.restoreLists();
 
-    /** If a reassignment only adds a replica, Kafka 3.9's tool cannot cancel it, and Kafka 4.4 cannot replace it. */
-    private void cancelJoins(Log log) throws IOException {
-        cluster.beginToJoin(log, HEALTHY, LATE);
-        log.guide().cancelReassignment();
-        log.guide().reassign(HEALTHY);
         eventually(
-                "the added replica to go",
-                () -> assertThat(log.lateEpochsFile()).doesNotExist());
-
-        cluster.beginToJoin(log, LATE);
-        eventually("the move to begin", () -> assertThat(log.lateEpochsFile()).exists());
-        log.guide().cancelReassignment();
-        eventually("the move to end", () -> assertThat(log.lateEpochsFile()).doesNotExist());
+                "the spare replica to go", () -> assertThat(replicasOf(moved)).containsExactly(2, 1));
+        for (TieredTopic topic : List.of(busy, idle, moved, unproven)) {
+            electLate(topic);
+            assertTiers(topic);
+            assertThat(topic.offsets(0).start()).isZero();
+            assertThat(ledger(topic).verify().records()).isEqualTo(ledger(topic).size());
+        }
+        assertThat(guide.suspectsOf(late)).doesNotContain("busy-0", "idle-0", "moved-0", "unproven-0");
+        shelfmark("check --topic busy").exits(0);
+        assertThat(joins.notes()).isEmptyFile();
     }
 
-    private ShelfmarkCommand.Result verifyAccess(Log log, Broker broker) throws IOException {
-        return shelfmark(log.guide().command("production.md", "shelfmark check --topic"), broker);
+    private void removeWhatCanBeSpared(TieredTopic unproven) throws IOException {
+        StorageControl storage = shared.cluster().broker(1).storage().of(unproven.name());
+        storage.failAt(StoragePoint.BEFORE_READ);
+        guide.elect();
+        guide.readAndRemove();
+        storage.release(StoragePoint.BEFORE_READ);
+
+        assertThat(guide.survey())
+                .isEqualTo(Map.of(
+                        "busy-0", "removed",
+                        "idle-0", "removed",
+                        "moved-0", "too-few-replicas",
+                        "alone-0", "all-late",
+                        "unproven-0", "ready"));
     }
 
-    /** A replica whose stop takes a partition below its minimum remains one of Kafka's eligible leader replicas. */
-    private void rebuildWhileTheLeaderIsDown(Log log, Broker broker) throws IOException {
-        TestCluster brokers = log.topic().cluster();
-        log.topic().configure("min.insync.replicas", "2");
-        stopAndEmpty(log, broker);
+    @Test
+    void anAdditionalReplicaRescuesAPartitionWhoseLateLeaderHadFollowedForLong() throws IOException {
+        TieredTopic topic = inThreeEpochs("rescued", 1, 3);
+        joins.reassign(topic, 1, 3, 2);
+        restartWithAccess();
+        topic.awaitInSync(0, Set.of(1, 2, 3));
+        assertTiers(topic);
+        eventually(
+                "the late replica's local retention",
+                () -> assertThat(late.baseOffsets(topic.partition(0))).allMatch(offset -> offset > RECORDS));
+        topic.moveTo(0, List.of(2));
+        guide.collectLate();
 
-        brokers.broker(HEALTHY).stop();
-        broker.start();
-        brokers.awaitUp(broker);
-        brokers.broker(HEALTHY).start();
+        guide.tryAdditionalReplicas();
+        topic.awaitInSync(0, Set.of(2, 3));
+        guide.elect();
 
-        awaitRebuilt(log);
-        assertThat(log.ledger().verify().records()).isEqualTo(3 * RECORDS);
+        topic.awaitLeader(0, broker -> broker.id() == 3);
+        assertThat(ledger(topic).verify().records()).isEqualTo(RECORDS + PER_EPOCH);
     }
 
-    private void stopAndEmpty(Log log, Broker broker) throws IOException {
-        broker.stop();
-        assertThat(verifyAccess(log, broker).output()).contains("only opened");
-        assertThat(log.guide().isLate(LATE)).isTrue();
-        assertThat(log.guide().isLate(HEALTHY)).isFalse();
-        String folder = log.topic().partition(0).toString();
-        Files.move(broker.data().resolve(folder), broker.data().resolveSibling(folder));
-        Files.delete(broker.data().resolve(".kafka_cleanshutdown"));
+    private void saveAndGiveUpTheEarlierRecords(TieredTopic topic) throws IOException {
+        guide.tryAdditionalReplicas();
+        eventually(
+                "the attempt to fail",
+                () -> assertThat(shared.cluster()
+                                .broker(3)
+                                .logLines("previous remote log segment metadata was not found"))
+                        .anyMatch(line -> line.contains(topic.name())));
+        guide.withdrawStuckReplicas();
+
+        String shelfmark = "SHELFMARK_CONFIG='" + auditorsFile() + "' '" + ShelfmarkCommand.launcher() + "'";
+        List<Path> dumps = guide.save(shelfmark, late);
+        guide.deleteSaved();
+
+        assertTiers(topic);
+        assertThat(dumps).hasSize(1);
+        int saved = Files.readAllLines(dumps.get(0)).size();
+        assertThat(topic.offsets(0).start()).isEqualTo(saved);
+        assertThat(saved + ledger(topic).verify(saved, "read_uncommitted").records())
+                .isEqualTo(ledger(topic).size());
     }
 
-    private static void awaitRebuilt(Log log) throws IOException {
-        TestCluster brokers = log.topic().cluster();
-        List.of(HEALTHY, LATE).forEach(id -> brokers.awaitUp(brokers.broker(id)));
-        log.topic().awaitInSync(0, Set.of(HEALTHY, LATE));
-        assertThat(log.guide().isLate(LATE)).isFalse();
-    }
-
-    private void loseAndRestoreRecords(Log log, Broker broker) throws IOException {
-        Path objects = Accidents.objectsOf(log.topic());
+    @Test
+    void withoutTheProtectionTheSameHistoriesLoseRecords() throws IOException {
+        TieredTopic busy = inThreeEpochs("lost-busy", 1, 3);
+        TieredTopic idle = fullyTiered(inThreeEpochs("lost-idle", 1, 3));
+        TieredTopic moved = inThreeEpochs("lost-moved", 1, 2);
         Path versions = Files.createDirectory(directory.resolve("versions"));
-        copyMissing(objects, versions);
+        copyMissing(Accidents.objectsOf(idle), versions);
+        late.configure(PROTECTION, "false");
+        try {
+            becomeLate(List.of(busy, idle), moved);
 
-        log.elect(LATE);
+            electLate(busy, idle, moved);
 
-        long lost = log.topic().await(0, "shortened", now -> now.start() > 0).start();
-        assertThat(lost).isGreaterThan(RECORDS);
-        eventually(
-                "the objects of the first epochs to go",
-                () -> assertThat(FileTrees.names(objects))
-                        .allMatch(name -> Long.parseLong(name.substring(0, name.indexOf('-'))) >= lost));
-        log.guide().electAndRead(HEALTHY, LATE);
-        shelfmark("shelfmark check --topic " + log.topic().name(), broker).exits(0);
-        assertThat(log.guide().deletions()).contains("Incremented log start offset to " + lost, "cache truncation");
-        assertThat(log.guide().allowsDeletionBefore(log.guide().epochsStart(LATE)))
-                .as("whether the guide allows a deletion of the records that are left")
-                .isFalse();
-
-        if (cluster.manager() == Manager.SHELFMARK) {
-            String history = log.guide().command("troubleshooting.md", "shelfmark history");
-            assertThat(shelfmark(history, broker).exits(0).output()).contains("broker id: " + LATE);
-            copyMissing(versions, objects);
-            TieredTopic restored = log.topic()
-                    .cluster()
-                    .create(TopicSpec.named("restored", HEALTHY).with("internal.segment.bytes", "104857600"));
-            shelfmark(
-                            "shelfmark restore topic --broker-config server.properties --to restored --yes --topic "
-                                    + log.topic().name(),
-                            broker)
+            busy.await(0, "shortened", now -> now.start() > PER_EPOCH);
+            moved.await(0, "shortened", now -> now.start() > PER_EPOCH);
+            idle.await(0, "emptied", now -> now.start() == RECORDS);
+            eventually(
+                    "the objects to go",
+                    () -> assertThat(idle.remoteSegments(0)).isEmpty());
+            assertThat(guide.suspectsOf(late)).contains("lost-busy-0", "lost-idle-0", "lost-moved-0");
+            assertThat(new LateEpochsGuide(idle, shared.kafka()).allowsDeletionBefore(RECORDS))
+                    .as("whether the guide takes the live records for expired ones")
+                    .isFalse();
+            assertThat(asInTheGuide("troubleshooting.md", "history", idle)
+                            .exits(0)
+                            .output())
+                    .contains("broker id: 2");
+            copyMissing(versions, Accidents.objectsOf(idle));
+            TieredTopic restored =
+                    shared.create(TopicSpec.named("restored", 1).with("internal.segment.bytes", "104857600"));
+            shelfmark("restore topic --broker-config " + late.propertiesFile()
+                            + " --to restored --yes --topic lost-idle")
                     .exits(0);
-            assertThat(restored.offsets(0).end()).isEqualTo(lost);
+            assertThat(restored.offsets(0).end()).isEqualTo(RECORDS);
+            restored.delete();
+        } finally {
+            late.unset(PROTECTION);
+            shared.cluster().restart(late);
         }
     }
 
-    /** The late leader moves the log start offset to just where its epochs begin, as an expiry would. */
-    private static void loseAllRecords(Log log) throws IOException {
-        long end = 3 * RECORDS;
+    /** The deletion ends exactly where the replica has joined, so the files look just like those of a late replica. */
+    @Test
+    void aReplicaThatHasJoinedGoesOnAlthoughAKillUndoesADeletion() throws IOException {
+        TieredTopic topic = inThreeEpochs("healthy", 1, 3);
+        long joinedAt = topic.offsets(0).localStart();
+        topic.moveTo(0, List.of(2));
+        eventually("the note to go", () -> assertThat(joins.notes()).isEmptyFile());
+        Set<String> objects = topic.remoteSegments(0);
+        StorageControl storage = late.storage().of(topic.name());
+        storage.failAt(StoragePoint.BEFORE_DELETE);
+        Accidents.deleteRecordsBefore(topic, joinedAt);
+        assertThat(guide.findLateOn(late)).isEmpty();
 
-        log.elect(LATE);
+        killAndRestart();
 
-        log.topic().await(0, "emptied", now -> now.start() == end);
+        assertTiers(topic);
+        assertThat(guide.findLateOn(late)).containsExactly("healthy 0 2 " + joinedAt);
+        storage.release(StoragePoint.BEFORE_DELETE);
         eventually(
-                "the objects to go",
-                () -> assertThat(log.topic().remoteSegments(0)).isEmpty());
-        assertThat(log.guide().epochsStart(LATE)).isEqualTo(end);
-        assertThat(log.guide().deletions()).contains("offset to " + end + " due to segment deletion");
-        assertThat(log.guide().allowsDeletionBefore(end))
-                .as("whether the guide takes the live records for expired ones")
-                .isFalse();
+                "retention to run",
+                () -> assertThat(topic.remoteSegments(0).containsAll(objects)).isFalse());
+    }
+
+    @Test
+    void cancellingAStalledJoinOrMoveLeavesNoNote() throws IOException {
+        TieredTopic joined = inThreeEpochs("cancelled-join", 1, 3);
+        TieredTopic moved = inThreeEpochs("cancelled-move", 1, 2);
+        joins.reassign(joined, 1, 2);
+        Path disk = joins.moveToTheOtherDisk(moved).getParent();
+        assertThat(joins.notes()).content().contains(joined.name(), moved.name());
+        asInTheGuide("production.md", "check --topic", joined).exits(1);
+
+        guide.cancel("{\"topic\":\"cancelled-join\",\"partition\":0,\"replicas\":[1,2]},"
+                + "{\"topic\":\"cancelled-move\",\"partition\":0,\"replicas\":[1,2],\"log_dirs\":[\"any\",\"" + disk
+                + "\"]}");
+
+        eventually("the notes to go", () -> assertThat(joins.notes()).isEmptyFile());
+        assertThat(replicasOf(joined)).containsExactlyInAnyOrder(1, 3);
+        joins.correctAccess(joined);
+        eventually(
+                "a clean check",
+                () -> assertThat(asInTheGuide("production.md", "check --topic", joined))
+                        .matches(result -> result.exit() == 0 && result.output().contains("only opened")));
+    }
+
+    private TieredTopic inThreeEpochs(String name, int first, int second) {
+        TieredTopic topic = shared.create(TopicSpec.named(name, first, second));
+        ledgers.put(topic, new Ledger(topic, 0));
+        for (List<Integer> replicas : List.of(List.of(first, second), List.of(second, first), List.of(first, second))) {
+            topic.lead(0, replicas.get(0), replicas);
+            assertTiers(topic);
+        }
+        return topic;
+    }
+
+    private void assertTiers(TieredTopic topic) {
+        ledger(topic).write(PER_EPOCH);
+        topic.awaitTiered(0);
+    }
+
+    private static TieredTopic fullyTiered(TieredTopic topic) {
+        topic.configure("local.retention.ms", "1000");
+        topic.await(0, "tiered although it is idle", now -> now.localStart() == now.end());
+        topic.configure("local.retention.ms", "-2");
+        return topic;
+    }
+
+    private void becomeLate(List<TieredTopic> joined, TieredTopic moved) {
+        joined.forEach(topic -> joins.reassign(topic, 1, 3, 2));
+        Path folder = joins.moveToTheOtherDisk(moved);
+        restartWithAccess();
+        joined.forEach(topic -> topic.awaitInSync(0, Set.of(1, 2, 3)));
+        eventually("the move to end", () -> assertThat(folder).exists());
+    }
+
+    private void restartWithAccess() {
+        late.stop();
+        ledgers.keySet().forEach(joins::correctAccess);
+        shared.withAllBrokers();
+    }
+
+    private void killAndRestart() {
+        late.kill();
+        shared.cluster().awaitDown(late);
+        shared.withAllBrokers();
+    }
+
+    private void electLate(TieredTopic... topics) {
+        for (TieredTopic topic : topics) {
+            topic.lead(
+                    0,
+                    2,
+                    Stream.concat(Stream.of(2), replicasOf(topic).stream())
+                            .distinct()
+                            .toList());
+        }
+    }
+
+    private List<Integer> replicasOf(TieredTopic topic) {
+        var described = shared.cluster().admin().describeTopics(List.of(topic.name()));
+        return Kafka.answer(described.allTopicNames(), "describing a topic").values().stream()
+                .flatMap(description -> description.partitions().get(0).replicas().stream())
+                .map(Node::id)
+                .toList();
+    }
+
+    private static Map<TieredTopic, Set<String>> objectsOf(List<TieredTopic> topics) {
+        return topics.stream().collect(Collectors.toMap(Function.identity(), topic -> topic.remoteSegments(0)));
+    }
+
+    private Ledger ledger(TieredTopic topic) {
+        return Objects.requireNonNull(ledgers.get(topic));
+    }
+
+    private void awaitWarning(String words) {
+        eventually(
+                "the warning",
+                () -> assertThat(shelfmark("check --no-probe --output csv")
+                                .output()
+                                .lines())
+                        .anySatisfy(
+                                line -> assertThat(line).contains("SAFEGUARD_OFF", ",error,", "broker 2: ", words)));
     }
 
     private static void copyMissing(Path from, Path to) throws IOException {
@@ -202,11 +365,29 @@ final class StalledJoinBrokerTest {
         }
     }
 
-    private ShelfmarkCommand.Result shelfmark(String command, Broker broker) {
-        String file = broker.propertiesFile().toString();
-        String line = command.substring("shelfmark ".length()).replace("server.properties", file) + cluster.options();
+    private ShelfmarkCommand.Result asInTheGuide(String page, String beginning, TieredTopic topic) throws IOException {
+        String line = Pattern.compile("shelfmark (" + beginning + "[^`\n]*)")
+                .matcher(GuideShell.page(page))
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1);
+        return shelfmark(line.replace("orders --partition 7", topic.name() + " --partition 0")
+                .replaceFirst("\\S*server.properties", late.propertiesFile().toString()));
+    }
+
+    private ShelfmarkCommand.Result shelfmark(String arguments) {
+        String line = arguments + " --config " + auditorsFile();
         ShelfmarkCommand.Result result = ShelfmarkCommand.inProcess(Clock.systemUTC(), line.split(" ", -1));
-        System.out.println("$ " + command + "\n" + result.output());
+        System.out.println("$ shelfmark " + arguments + "\n" + result.output());
         return result;
+    }
+
+    private Path auditorsFile() {
+        Path file = directory.resolve("auditor.properties");
+        Map<String, String> settings = new HashMap<>(shared.catalogue().auditorSettings());
+        settings.put("kafka.bootstrap.servers", shared.cluster().bootstrapServers());
+        FileTrees.writeProperties(file, settings);
+        return file;
     }
 }

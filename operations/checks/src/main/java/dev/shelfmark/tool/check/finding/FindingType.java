@@ -24,8 +24,9 @@ public enum FindingType {
                     + " partitions that it leads are not being tiered.",
             NextSteps.asSentence(NextSteps.FOR_BROKER)),
     SAFEGUARD_OFF(
-            "A safeguard, such as a broker's journal or the cutover marker, is not working. Tiering"
-                    + " continues, but a further failure or mistake could lose records.",
+            "A safeguard, such as a broker's journal or the cutover marker, is not working, or a replica lacks its"
+                    + " earlier leader epochs. Tiering continues unless such a replica leads,"
+                    + " but a further failure or mistake could lose records.",
             "For a broker, follow the advice in the finding, which clears as soon as the safeguard"
                     + " works again. If the cutover marker is missing, write it again with 'shelfmark repair'."
                     + " Until then, a broker that starts with its old settings would delete tiered data."),
@@ -126,7 +127,7 @@ public enum FindingType {
                     + " remote.log.manager.copy.max.bytes.per.second or remote.log.manager.copier.thread.pool.size."),
     OVERDUE_RETENTION(
             "The bucket still has segments that the topic's retention should have deleted.",
-            "Search the leader's log for 'RLMExpirationTask'. If it shows nothing about the partition, restart the"
+            "Search the leader's log for 'RLMExpirationTask' and 'late leader'. If it shows nothing about the partition, restart the"
                     + " broker or move the leader."),
     EMPTY_CLEANUP_POLICY(
             "A tiered topic has an empty cleanup.policy, which should mean unlimited retention."

@@ -28,11 +28,12 @@ import org.jspecify.annotations.Nullable;
 public final class LateEpochCheck {
 
     private static final String ELECT = "Records may already be gone, because this leader deletes the segments of"
-            + " epochs that it does not know. Elect an in-sync replica whose leader-epoch-checkpoint covers the log"
-            + " start offset now, and remove no replica before that. 'shelfmark check' can stay silent about the loss,"
-            + " so look for deletions since the election in 'shelfmark history' or this leader's log. If the bucket has"
-            + " versioning, 'shelfmark restore topic' gets the records back. The guide has the steps, also for Kafka's"
-            + " own manager, and for a crash just after an expiry or a deletion"
+            + " epochs that it does not know, unless its log says that it waits as this partition's late leader. If it"
+            + " does not wait and cannot reach the bucket, first copy the objects, because the next leader would"
+            + " complete its deletions. Then follow the guide before you restart any broker. It elects whole leaders and"
+            + " replaces all late replicas of this broker, including followers that this finding cannot name. It also"
+            + " shows how to find deleted records, about which 'shelfmark check' can stay silent, and what to do after a"
+            + " crash just after an expiry or a deletion"
             + " (docs/guides/troubleshooting.md#the-log-start-offset-has-no-leader-epoch).";
     private static final String SKIP = "The segment was uploaded that way, usually after compaction or a deletion had"
             + " removed those records, and no election changes it. Start consumers where its epochs begin. If they fail"

@@ -325,7 +325,7 @@ public final class UploadProgress {
             return new Stall(Cause.OPEN_TRANSACTION, log.leader(), since, detail, advice);
         }
         String advice = "Search the log of broker " + log.leader()
-                + " for 'is not ready' and 'Custom metadata size', and check its copy quota and threads."
+                + " for 'is not ready', 'late leader' and 'Custom metadata size', and check its copy quota and threads."
                 + " If that shows nothing, restart the broker or move the leader. Note that a lower"
                 + " segment.ms or segment.bytes only takes effect with the next record.";
 
