@@ -37,6 +37,9 @@ class DocumentedCommandsTest {
     private static final Pattern ARGUMENT = Pattern.compile("\"([^\"]*)\"|'([^']*)'|(\\S+)");
     private static final Pattern REST_OF_SHELL = Pattern.compile("\\s(?:#|[|&;<>]|2>).*$");
 
+    /** A value that a loop supplies, such as {@code "$partition"} or {@code $((first - 1))}. */
+    private static final Pattern COMPUTED_VALUE = Pattern.compile("\"\\$[a-z]+\"|\\$\\(\\(.*?\\)\\)");
+
     /** Shared by all lines, because building the command takes far longer than parsing one. */
     private final CommandLine parser = command();
 
@@ -102,8 +105,11 @@ class DocumentedCommandsTest {
      */
     private Optional<String> wrong(String line, boolean part) {
         List<String> arguments = new ArrayList<>();
-        Matcher argument = ARGUMENT.matcher(
-                REST_OF_SHELL.matcher(line).replaceAll("").replace("\u2026", "").replaceAll("\\$[A-Z]+", ""));
+        Matcher argument = ARGUMENT.matcher(REST_OF_SHELL
+                .matcher(COMPUTED_VALUE.matcher(line).replaceAll("1"))
+                .replaceAll("")
+                .replace("\u2026", "")
+                .replaceAll("\\$[A-Z]+", ""));
         while (argument.find()) {
             arguments.add(
                     argument.group(1) != null

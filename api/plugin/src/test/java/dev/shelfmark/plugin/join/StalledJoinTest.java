@@ -185,6 +185,22 @@ class StalledJoinTest {
         }
 
         @Test
+        void ifASlowSecondAttemptOfAMoveClearsTheEpochsOfItsCopy() throws Exception {
+            join();
+            FakeLog future = FakeLog.create(orders, broker.second, FUTURE);
+            beginToJoin(future, 500);
+            future.setEpochs(ALL_EPOCHS);
+            lookUp(FETCHER, orders, 499);
+            broker.reviewAfter(A_MOMENT);
+            future.truncateTo(500);
+
+            future.rename("");
+            log.wipe();
+
+            assertWaits();
+        }
+
+        @Test
         void whileItMovesUntilAWholeCopyReplacesIt() throws Exception {
             becomeLate();
             log.startDiskAt(600);
