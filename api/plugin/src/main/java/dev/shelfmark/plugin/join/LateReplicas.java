@@ -120,7 +120,7 @@ public final class LateReplicas {
             // We can miss a folder while Kafka renames it. In a hidden log directory we would never find it, so
             // every ordinary join would wait for ever.
             return current.isEmpty() ? logs.areAllKnown() : current.stream().anyMatch(note::isLate);
-        } catch (IOException reportedByTheReview) {
+        } catch (IOException | RuntimeException reportedByTheReview) {
             return true;
         }
     }
@@ -153,7 +153,7 @@ public final class LateReplicas {
                         .ifPresent(lateness -> review.late
                                 .computeIfAbsent(lateness, unused -> new TreeSet<>())
                                 .add(partition.topicPartition().toString()));
-            } catch (IOException e) {
+            } catch (IOException | RuntimeException e) {
                 if (isWorthReporting) {
                     review.failures.add("the files of " + partition.topicPartition() + " cannot be read (" + e + ")");
                 }

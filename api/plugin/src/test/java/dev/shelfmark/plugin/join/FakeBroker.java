@@ -144,6 +144,10 @@ public final class FakeBroker implements AutoCloseable {
 
     /** Shows metrics that match any {@link FakeLog}. */
     void showLogStart(TopicIdPartition partition, long offset) throws JMException {
+        showLogStart(partition, () -> offset);
+    }
+
+    void showLogStart(TopicIdPartition partition, GaugeMXBean offset) throws JMException {
         hide("Log");
         String log = "type=Log,topic=" + partition.topic() + ",partition=" + partition.partition() + ",name=";
         show(log + "LogStartOffset", offset);
@@ -153,8 +157,11 @@ public final class FakeBroker implements AutoCloseable {
     }
 
     private void show(String properties, long value) throws JMException {
+        show(properties, () -> value);
+    }
+
+    private void show(String properties, GaugeMXBean gauge) throws JMException {
         ObjectName name = new ObjectName("kafka.log:" + properties);
-        GaugeMXBean gauge = () -> value;
         ManagementFactory.getPlatformMBeanServer()
                 .registerMBean(new StandardMBean(gauge, GaugeMXBean.class, true), name);
         mbeans.add(name);

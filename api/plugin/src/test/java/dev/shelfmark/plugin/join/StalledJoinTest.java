@@ -242,6 +242,18 @@ class StalledJoinTest {
         }
 
         @Test
+        void whileOneOfKafkasMetricsFails() throws Exception {
+            becomeLate();
+            broker.showLogStart(orders, () -> {
+                throw new IllegalStateException("the log is closed");
+            });
+            broker.reviewAfter(A_MINUTE);
+
+            assertWaits();
+            assertThat(broker.warning(JOIN_NOTES)).contains("joined-7", "the log is closed");
+        }
+
+        @Test
         void duringAMigration(@TempDir Path disks) throws Exception {
             broker.close();
             broker = new FakeBroker(disks);
