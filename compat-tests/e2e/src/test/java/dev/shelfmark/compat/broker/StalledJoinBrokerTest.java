@@ -373,6 +373,7 @@ final class StalledJoinBrokerTest {
                 .orElseThrow()
                 .group(1);
         return shelfmark(line.replace("orders --partition 7", topic.name() + " --partition 0")
+                .replace("broker:9092", shared.cluster().bootstrapServers())
                 .replaceFirst("\\S*server.properties", late.propertiesFile().toString()));
     }
 

@@ -227,7 +227,8 @@ final class LifecycleTest {
     private String run(String heading, int index) throws Exception {
         String block = block(PAGE, heading, index);
         StringBuilder printed = new StringBuilder();
-        for (String line : block.lines().toList()) {
+        for (String line :
+                block.replace("/opt/shelfmark-command/bin/", "").lines().toList()) {
             if (line.startsWith("shelfmark ")) {
                 printed.append(shelfmark(line.substring("shelfmark ".length())));
             } else {
