@@ -133,6 +133,23 @@ final class StalledJoinBrokerTest {
         assertThat(joins.notes()).isEmptyFile();
     }
 
+    /** The leader then answers the fetcher's old offset with "out of range", so Kafka gives up the join by itself. */
+    @Test
+    void aReplicaThatADeletionHasMadeLateWaitsToo() {
+        TieredTopic topic = inThreeEpochs("overtaken", 1, 3);
+        joins.reassign(topic, 1, 3, 2);
+        Accidents.deleteRecordsBefore(topic, 1);
+        topic.awaitInSync(0, Set.of(1, 2, 3));
+        joins.correctAccess(topic);
+
+        electLate(topic);
+        awaitWarning("late leader of 1 partition (overtaken-0)");
+
+        topic.lead(0, 1, List.of(1, 3, 2));
+        assertThat(topic.offsets(0).start()).isEqualTo(1);
+        assertThat(ledger(topic).verify(1, "read_uncommitted").records()).isEqualTo(RECORDS - 1);
+    }
+
     private void removeWhatCanBeSpared(TieredTopic unproven) throws IOException {
         StorageControl storage = shared.cluster().broker(1).storage().of(unproven.name());
         storage.failAt(StoragePoint.BEFORE_READ);
