@@ -109,6 +109,8 @@ abstract class AuditScenarios {
                 while (checks.get() < CHECKS && !checker.isDone()) {
                     work(kept, expiring);
                 }
+                // A new leader that has missed its predecessor's last expiry starts at deleted offsets until its own.
+                awaitExpiry(expiring);
                 first.stop();
                 second.stop();
             } finally {
@@ -142,12 +144,16 @@ abstract class AuditScenarios {
                         () -> assertThat(brokers.logRanges(Set.of(gone.partition(0))))
                                 .isEmpty());
             }
-            long start = expiring.offsets(0).start();
-            expiring.await(0, "deleted from", now -> now.start() > start + 100);
+            awaitExpiry(expiring);
             TwoBrokers.eventually(
                     "the deleted topic to leave the remote tier",
                     () -> assertThat(gone.remoteSegments(0)).isEmpty());
             lead(kept, 1, expiring, 2);
+        }
+
+        private static void awaitExpiry(TieredTopic topic) {
+            long start = topic.offsets(0).start();
+            topic.await(0, "deleted from", now -> now.start() > start + 100);
         }
 
         private static void lead(TieredTopic one, int leader, TieredTopic other, int otherLeader) {
