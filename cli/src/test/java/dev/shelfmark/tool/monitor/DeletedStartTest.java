@@ -20,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -168,8 +167,8 @@ final class DeletedStartTest extends WatchedTopic {
     }
 
     @ParameterizedTest
-    @CsvSource({"2, UNREADABLE_TOPIC", "3, NOT_EXAMINED"})
-    void aLeaderThatMissesARequestIsStillReported(int missedRequest, String kind) {
+    @ValueSource(ints = {2, 3})
+    void aLeaderThatMissesARequestIsStillReported(int missedRequest) {
         deleteTwoOfTenSegments();
         PartitionLog log = Objects.requireNonNull(shell.brokers.logs.get(partition.id));
         PartitionLog silent = new PartitionLog(log.partition(), log.topic(), log.leader(), -1, -1, -1, -1, -1, -1);
@@ -177,7 +176,7 @@ final class DeletedStartTest extends WatchedTopic {
         shell.brokers.onLogs =
                 () -> shell.brokers.logs.put(partition.id, requests.incrementAndGet() == missedRequest ? silent : log);
 
-        assertThat(once(Manager.KAFKA, "check" + JSON).exits(1).values("kind")).containsExactly(kind);
+        assertThat(once(Manager.KAFKA, "check" + JSON).exits(1).values("kind")).containsExactly("NOT_EXAMINED");
     }
 
     @Test

@@ -8,7 +8,6 @@ import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.tool.Shell;
-import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.ReadProbe;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -55,10 +54,7 @@ final class LateEpochsTest extends WatchedTopic {
     }
 
     private void silenceTheLeader() {
-        shell.brokers.unanswered.add(partition.id.topicPartition());
-        shell.brokers.logs.computeIfPresent(
-                partition.id,
-                (id, log) -> new PartitionLog(log.partition(), log.topic(), log.leader(), -1, -1, -1, -1, -1, -1));
+        shell.brokers.hang(partition.id.topicPartition());
     }
 
     private void expireASegment() {
@@ -265,6 +261,6 @@ final class LateEpochsTest extends WatchedTopic {
         tierAndLoseTheEpochs();
         beforeRequest(2, this::silenceTheLeader);
 
-        assertThat(kindsOf(Manager.SHELFMARK, "check")).containsExactly(KIND);
+        assertThat(kindsOf(Manager.SHELFMARK, "check")).containsExactly(KIND, "NOT_EXAMINED");
     }
 }

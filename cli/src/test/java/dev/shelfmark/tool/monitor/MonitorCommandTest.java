@@ -408,9 +408,7 @@ final class MonitorCommandTest extends WatchedTopic {
     void aLeaderThatDoesNotAnswerHidesOnlyItsOwnPartitions() {
         Partition silent = new Partition("payments", 0, 4);
         silent.tier(1);
-        PartitionLog log = Objects.requireNonNull(shell.brokers.logs.get(silent.id));
-        shell.brokers.logs.put(silent.id, new PartitionLog(log.partition(), log.topic(), 4, -1, -1, -1, -1, -1, -1));
-        shell.brokers.unanswered.add(log.partition());
+        shell.brokers.hang(silent.id.topicPartition());
         partition.produce(5);
         watch(Manager.SHELFMARK, "");
         rounds(3);

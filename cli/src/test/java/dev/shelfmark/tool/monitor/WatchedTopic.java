@@ -12,6 +12,7 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
+import dev.shelfmark.store.cluster.Safeguard;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.check.TieredCluster;
@@ -49,6 +50,10 @@ abstract class WatchedTopic extends TieredCluster {
     }
 
     final Partition partition;
+
+    /** What broker 3 reports in its heartbeats while time passes. */
+    Map<Safeguard, String> safeguardsOff = Map.of();
+
     private Manager manager = Manager.SHELFMARK;
     private @Nullable Monitor monitor;
     private @Nullable StringWriter log;
@@ -228,7 +233,7 @@ abstract class WatchedTopic extends TieredCluster {
     /** Lets this much time pass at once, and the monitor then do everything that is due. */
     void pass(Duration time) {
         shell.now = shell.now.plus(time);
-        heartbeat(3, 1, shell.now);
+        heartbeat(3, 1, shell.now, safeguardsOff);
         Monitor running = Objects.requireNonNull(monitor);
         for (Job job : running.jobs()) {
             for (int steps = 0; running.step(job); steps++) {

@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
@@ -44,13 +45,18 @@ final class MissingOffsets {
      *     missing both before and after it runs
      */
     static List<Coverage.Gap> find(Migration run, Runnable catchUp) {
+        return find(run, catchUp, all -> true);
+    }
+
+    /** Like {@link #find(Migration, Runnable)}, but only in the wanted partitions, whose leaders must all answer. */
+    static List<Coverage.Gap> find(Migration run, Runnable catchUp, Predicate<TopicIdPartition> wanted) {
         Map<TopicIdPartition, Long> lastMissing = new HashMap<>();
-        gaps(run).forEach(gap -> lastMissing.merge(gap.partition(), gap.end(), Math::max));
+        gaps(run, wanted).forEach(gap -> lastMissing.merge(gap.partition(), gap.end(), Math::max));
         if (lastMissing.isEmpty()) {
             return List.of();
         }
         catchUp.run();
-        return gaps(run).stream()
+        return gaps(run, wanted).stream()
                 .filter(gap -> gap.start() <= lastMissing.getOrDefault(gap.partition(), -1L))
                 .toList();
     }
@@ -59,8 +65,8 @@ final class MissingOffsets {
      * A leader that does not copy knows no tiered offset. When it begins to copy, it takes the partition's highest
      * offset for tiered, so that offset counts too.
      */
-    private static List<Coverage.Gap> gaps(Migration run) {
-        Map<TopicIdPartition, TieredOffsets> tiered = new HashMap<>(run.kafka.tieredOffsets(all -> true));
+    private static List<Coverage.Gap> gaps(Migration run, Predicate<TopicIdPartition> wanted) {
+        Map<TopicIdPartition, TieredOffsets> tiered = new HashMap<>(run.kafka.tieredOffsets(wanted));
         Map<PartitionKey, TopicIdPartition> unknown = new HashMap<>();
         tiered.forEach((partition, offsets) -> {
             if (offsets.latestTiered() < 0) {

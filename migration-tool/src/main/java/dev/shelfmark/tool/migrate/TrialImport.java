@@ -22,6 +22,8 @@ import dev.shelfmark.tool.support.kafka.MetadataReader;
 import dev.shelfmark.tool.support.kafka.MetadataRecord;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import dev.shelfmark.tool.support.kafka.MetadataTopic.Offsets;
+import dev.shelfmark.tool.support.kafka.TolerantLeaders;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +34,7 @@ import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadata;
 import org.jspecify.annotations.Nullable;
 
@@ -246,7 +249,7 @@ public final class TrialImport implements AutoCloseable {
             mayLackOldSegments = !layout.seesAllTopics()
                     || !run.kafka.leaderlessTieredPartitions().isEmpty()
                     || oldBrokers(layout).isPresent()
-                    || missingOffsets().isPresent();
+                    || !missingOffsets().isEmpty();
         }
     }
 
@@ -294,23 +297,40 @@ public final class TrialImport implements AutoCloseable {
     }
 
     /**
-     * Returns an obstacle if some tiered offsets have no segment. Call this only if every tiered partition has a leader
-     * that runs Kafka 3.9 or newer.
+     * Returns an obstacle if some tiered offsets have no segment, and further ones if a leader does not tell its
+     * offsets. Partitions without a leader are left to {@link #checkLayout}. Every leader must run Kafka 3.9 or newer.
      */
-    public Optional<Obstacle> missingOffsets() {
-        List<Coverage.Gap> gaps = MissingOffsets.find(run, this::catchUp);
-        if (gaps.isEmpty()) {
-            return Optional.empty();
+    public List<Obstacle> missingOffsets() {
+        Set<TopicIdPartition> leaderless = run.kafka.leaderlessTieredPartitions();
+        TolerantLeaders leaders = new TolerantLeaders(run.kafka);
+        Set<TopicIdPartition> led =
+                leaders.tieredOffsets(id -> !leaderless.contains(id)).keySet();
+        leaders.logRanges(led.stream().map(TopicIdPartition::topicPartition).collect(Collectors.toSet()));
+        List<Obstacle> obstacles = new ArrayList<>();
+        for (String why : leaders.explain(all -> true)) {
+            obstacles.add(Obstacle.error(
+                    Obstacle.Kind.PARTITION_WITHOUT_LEADER,
+                    "it is unknown whether segments are missing in " + why,
+                    "A migration needs an answer for every tiered partition"));
         }
+        List<Coverage.Gap> gaps = MissingOffsets.find(
+                run, this::catchUp, id -> led.contains(id) && !leaders.isUnanswered(id.topicPartition()));
+        if (!gaps.isEmpty()) {
+            obstacles.add(obstacleOf(gaps));
+        }
+        return obstacles;
+    }
+
+    private static Obstacle obstacleOf(List<Coverage.Gap> gaps) {
         String ifOnDisk = gaps.stream().anyMatch(gap -> gap.position() == Coverage.Position.LOCAL)
                 ? "Some of these records are still on the brokers' disks, until local retention or a restart deletes them. "
                 : "";
-        return Optional.of(Obstacle.error(
+        return Obstacle.error(
                 Obstacle.Kind.MISSING_OFFSETS,
                 MissingOffsets.describe(gaps),
                 ifOnDisk + "Keep any objects of these offsets, and do not restart brokers. The import that begins a"
                         + " migration says where the records are, and how to save them"
-                        + " (docs/guides/migration.md#records-are-missing)"));
+                        + " (docs/guides/migration.md#records-are-missing)");
     }
 
     @Override

@@ -16,6 +16,7 @@ import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
 import dev.shelfmark.tool.check.TieredCluster;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
+import dev.shelfmark.tool.support.kafka.OffsetKind;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.ReadProbe;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A migration of a history in which Kafka's own manager has already done some damage. */
@@ -292,12 +294,23 @@ final class UntidyHistoryTest extends TieredCluster {
         assertThat(shell.provider.database.clusters()).hasSize(1);
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void aSilentLeaderDoesNotHideMissingOffsets(OffsetKind missing) {
+        tier(100, 199);
+        leaderHas(7, 200, 199, configure());
+        shell.brokers.unanswered.put(partition.topicPartition(), missing);
+
+        assertThat(migrate(" --yes").exits(4).err()).contains("no answer from a leader");
+        assertThat(state()).isEqualTo(ClusterState.IMPORTING);
+    }
+
     @Test
     void aFailedLookAfterTheCutoverIsOnlyAWarning() {
         delete(tier(0, 99));
         shell.brokers.onChange = () -> {
             leaderHas(7, 0, 99, configure());
-            shell.brokers.unanswered.add(partition.topicPartition());
+            shell.brokers.hang(partition.topicPartition());
         };
 
         assertThat(migrate(" --yes").exits(0).warnings())

@@ -10,6 +10,7 @@ import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.BridgedBrokers;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.support.console.Json;
+import dev.shelfmark.tool.support.kafka.OffsetKind;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -196,6 +198,23 @@ final class DumpTest {
 
         assertThat(offsets(result)).containsExactly(3, 4, 5);
         assertThat(result.notes()).isEmpty();
+    }
+
+    @Test
+    void needsOnlyTheLogStartOffsetAndSaysIfThatIsMissing() throws IOException {
+        orders.write(3).upload();
+        orders.shell.topic(orders.rows.key().topicId(), "orders", -1);
+        orders.shell.logStart("orders", 0, 3, 0);
+        orders.shell.brokers.unanswered.put(new TopicPartition("orders", 0), OffsetKind.END);
+        assertThat(offsets(dump("--bootstrap-server broker:9092").exits(0))).containsExactly(3, 4, 5);
+
+        orders.shell.brokers.hang(new TopicPartition("orders", 0));
+        Shell.Result result = dump("--bootstrap-server broker:9092").exits(1);
+
+        assertThat(offsets(result)).isEmpty();
+        assertThat(result.err())
+                .contains("left out orders-0, because broker 1 does not answer", "--bootstrap-server none");
+        assertThat(offsets(dump("--bootstrap-server none").exits(0))).containsExactly(0, 1, 2, 3, 4, 5);
     }
 
     @Test

@@ -234,7 +234,7 @@ final class AuditAtScaleTest {
 
     private static long requestsOfCheck(PostgresDatabase of, PartitionFilter filter, long partitions) {
         CheckOptions options = new CheckOptions();
-        options.listSelectedTopicsOnly();
+        options.forReadingOnly();
         return requestsOf(of, store -> {
             assertThat(new Checkers(filter, null, options, context(), noProgress())
                             .ofCatalogue("c", store.listing(), store.administration())

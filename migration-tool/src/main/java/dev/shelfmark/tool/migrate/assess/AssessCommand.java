@@ -89,6 +89,7 @@ public final class AssessCommand implements Callable<Integer> {
                 MetadataTopicCopy copy = MetadataTopicCopy.open(kafka, context, progress)) {
             Assessor assessor = new Assessor(kafka, copy, context, progress);
             probe.offByDefault();
+            thresholds.forReadingOnly();
             Assessor.Result result = assessor.assess(thresholds.probing(probe), objects);
             if (file.isPresent()) {
                 assessor.writeReport(result, file.get());

@@ -25,7 +25,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -34,8 +33,6 @@ import org.jspecify.annotations.Nullable;
 final class Assessor {
 
     private static final int LARGEST_TOPICS = 5;
-    private static final Set<Obstacle.Kind> HIDE_TIERED_OFFSETS =
-            Set.of(Obstacle.Kind.PARTITION_WITHOUT_LEADER, Obstacle.Kind.OLD_KAFKA);
 
     private final Brokers kafka;
     private final ToolContext context;
@@ -75,8 +72,8 @@ final class Assessor {
                     + " 'shelfmark init'");
         }
 
-        if (obstacles.stream().map(Obstacle::kind).noneMatch(HIDE_TIERED_OFFSETS::contains)) {
-            trial.missingOffsets().ifPresent(obstacles::add);
+        if (obstacles.stream().noneMatch(obstacle -> obstacle.kind() == Obstacle.Kind.OLD_KAFKA)) {
+            obstacles.addAll(trial.missingOffsets());
         }
         ConsistencyChecker checker = checker(options, bucket);
         FindingTally findings = FindingTally.of(checker);

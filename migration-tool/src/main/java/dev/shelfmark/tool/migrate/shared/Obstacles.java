@@ -8,7 +8,6 @@ import java.io.PrintWriter;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /** Prints lists of obstacles. */
 public final class Obstacles {
@@ -54,7 +53,6 @@ public final class Obstacles {
 
     /** Lists the first few elements, as in "a, b, c and 4 more". */
     public static String some(Collection<?> things) {
-        String first = things.stream().limit(3).map(String::valueOf).collect(Collectors.joining(", "));
-        return things.size() > 3 ? first + " and " + (things.size() - 3) + " more" : first;
+        return Formats.some(things, 3);
     }
 }

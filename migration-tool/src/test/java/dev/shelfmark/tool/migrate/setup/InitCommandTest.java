@@ -16,6 +16,7 @@ import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import dev.shelfmark.tool.support.kafka.MetadataTopic.Offsets;
+import dev.shelfmark.tool.support.kafka.OffsetKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,12 +25,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @ResourceLock(Resources.SYSTEM_PROPERTIES)
 class InitCommandTest {
@@ -245,6 +249,17 @@ class InitCommandTest {
                         .exits(1)
                         .err())
                 .contains("have tiered records: orders-2 (offsets 0 to 299)", "shelfmark repair");
+        assertThat(shell.provider.database.clusters()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void doesNotTakeASilentPartitionForAnEmptyOne(OffsetKind missing) {
+        shell.localStart(UUID.randomUUID(), "orders", 2, 300);
+        shell.brokers.unanswered.put(new TopicPartition("orders", 2), missing);
+
+        shell.runConfigured("init", "--bootstrap-server", "broker:9092").exits(4);
+
         assertThat(shell.provider.database.clusters()).isEmpty();
     }
 

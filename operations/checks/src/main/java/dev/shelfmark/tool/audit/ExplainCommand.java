@@ -169,7 +169,7 @@ public final class ExplainCommand extends ToolCommand {
 
     private ConsistencyChecker newChecker(TopicLookup lookup, TopicLookup.Topic found) {
         CheckOptions options = CheckOptions.stalledAfter(stalledAfter).probing(probe);
-        options.listSelectedTopicsOnly();
+        options.forReadingOnly();
         PartitionFilter filter = new PartitionFilter(
                 found.clusterId(), TextualId.of(found.keys().get(0).topicId()), Set.of());
         return new Checkers(filter, lookup.brokers(), options, context(), progress())

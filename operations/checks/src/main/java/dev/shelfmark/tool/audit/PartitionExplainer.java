@@ -29,11 +29,19 @@ record PartitionExplainer(PartitionFacts partition, Instant now, Duration stalle
         if (partition.damaged() || (log != null && !log.topic().uploadsEnabled())) {
             return Optional.empty();
         }
+        Optional<String> whySilent = log == null || log.leader() < 0 ? Optional.empty() : log.whyIncomplete();
+        if (whySilent.isPresent()) {
+            return note(
+                    Situation.NO_LEADER,
+                    0,
+                    "the state of the uploads is unknown, because " + whySilent.get() + ".",
+                    "");
+        }
         Optional<Stall> stall = partition.uploads().stall(now, stalledAfter);
         if (stall.isPresent()) {
             return stall.map(this::stalled);
         }
-        if (log != null && log.end() < 0) {
+        if (log != null && log.leader() < 0) {
             return note(
                     Situation.NO_LEADER, 0, "the partition's leader is not available.", "Start one of its replicas.");
         }

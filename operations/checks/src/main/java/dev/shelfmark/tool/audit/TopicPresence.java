@@ -2,6 +2,7 @@ package dev.shelfmark.tool.audit;
 
 import dev.shelfmark.audit.Partition;
 import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.TolerantLeaders;
 import dev.shelfmark.tool.support.kafka.TopicStatus;
 import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
 import java.util.HashMap;
@@ -18,6 +19,7 @@ public final class TopicPresence {
     private final String clusterId;
     private final Map<Uuid, TopicStatus> statuses;
     private final Map<Partition, Long> logStarts = new HashMap<>();
+    private List<String> whyStartsAreUnknown = List.of();
 
     private TopicPresence(String clusterId, Map<Uuid, TopicStatus> statuses) {
         this.clusterId = clusterId;
@@ -42,15 +44,25 @@ public final class TopicPresence {
     }
 
     private void askForLogStarts(Brokers brokers, List<Partition> partitions) {
-        Map<TopicPartition, Partition> led = new HashMap<>();
+        Map<TopicPartition, Partition> present = new HashMap<>();
         for (Partition partition : partitions) {
-            statusOf(partition)
-                    .filter(status -> status.leaders().containsKey(partition.number()))
-                    .ifPresent(status -> led.put(new TopicPartition(partition.topic(), partition.number()), partition));
+            if (isPresent(partition)) {
+                present.put(new TopicPartition(partition.topic(), partition.number()), partition);
+            }
         }
-        if (!led.isEmpty()) {
-            brokers.logRanges(led.keySet()).forEach((id, log) -> logStarts.put(led.get(id), log.start()));
-        }
+        TolerantLeaders leaders = new TolerantLeaders(brokers);
+        leaders.logStarts(present.keySet()).forEach((id, start) -> logStarts.put(present.get(id), start));
+        whyStartsAreUnknown = leaders.explain(all -> true);
+    }
+
+    /** Whether the brokers have said that a partition's topic exists. */
+    public boolean isPresent(Partition partition) {
+        return of(partition).equals(Optional.of(Presence.PRESENT));
+    }
+
+    /** Names the existing partitions whose log start offset is unknown, as {@link TolerantLeaders#explain} does. */
+    public List<String> whyStartsAreUnknown() {
+        return whyStartsAreUnknown;
     }
 
     /** Returns a partition's log start offset, below which no consumer can read; -1 if no leader has told it. */

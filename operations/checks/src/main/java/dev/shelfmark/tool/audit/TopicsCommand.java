@@ -217,6 +217,8 @@ public final class TopicsCommand extends InspectCommand {
 
     /** Such segments still cost money, so they stay in the figures, but nobody should take them for readable. */
     private void noteExpired(CatalogueReader reader, List<Topic> topics, TopicPresence presence) {
+        presence.whyStartsAreUnknown()
+                .forEach(why -> err().warning("cannot tell whether the figures include expired segments of " + why));
         long count = 0;
         long bytes = 0;
         for (PartitionTotals each :

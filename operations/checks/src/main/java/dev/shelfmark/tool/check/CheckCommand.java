@@ -85,7 +85,7 @@ public final class CheckCommand extends ToolCommand {
     @Override
     protected void run() {
         options.validate();
-        options.thresholds.probing(probe).listSelectedTopicsOnly();
+        options.thresholds.probing(probe).forReadingOnly();
         if (quick) {
             limitToQuickCheck();
         }

@@ -221,6 +221,7 @@ final class Probes implements Job, AutoCloseable {
     private Stream<Target> askable() {
         return targets.values().stream()
                 .filter(target -> target.log().hasRemoteOnlyRecords()
+                        && target.log().whyIncomplete().isEmpty()
                         && !skippedUntil.containsKey(target.place().topic())
                         && !sparedUntil.containsKey(target.log().leader()));
     }

@@ -35,7 +35,8 @@ final class Rounds implements Job {
     /**
      * What the rounds know.
      *
-     * @param findings those of the last successful round, because a failure does not show that anything was cured
+     * @param findings after a failure, what the round had found by then, together with the findings of the last
+     *     successful round, because a failure does not show that anything was cured
      * @param outcomes empty after a failure
      */
     record Result(Health health, Tally findings, Map<PartitionKey, PartitionOutcome> outcomes) {
@@ -62,6 +63,7 @@ final class Rounds implements Job {
     private final Log log;
     private final RemoteSizes sizes = new RemoteSizes();
     private Observations observations;
+    private Tally ofLastSuccess = new Tally();
     private Instant nextAt = Instant.MIN;
     private int failures;
     private int copies;
@@ -89,11 +91,13 @@ final class Rounds implements Job {
         Result last = result;
         Health health = last.health();
         Duration patience = interval.plus(health.took()).multipliedBy(2).plus(RETRY);
-        return health.succeeded() && now.isAfter(health.succeededAt().plus(patience)) ? failed(last) : last;
+        return health.succeeded() && now.isAfter(health.succeededAt().plus(patience))
+                ? failed(health, last.findings())
+                : last;
     }
 
-    private static Result failed(Result last) {
-        return new Result(last.health().afterFailure(), last.findings(), Map.of());
+    private static Result failed(Health earlier, Tally findings) {
+        return new Result(earlier.afterFailure(), findings, Map.of());
     }
 
     @Override
@@ -102,8 +106,8 @@ final class Rounds implements Job {
         if (began.isBefore(nextAt)) {
             return false;
         }
+        Tally findings = new Tally();
         try {
-            Tally findings = new Tally();
             CheckSummary summary =
                     connections.withChecker(connections.selected(), options, checker -> check(checker, findings));
             Health health = Health.success(began, connections.now());
@@ -112,6 +116,7 @@ final class Rounds implements Job {
                         + Formats.duration(health.took().toMillis()));
             }
             result = new Result(health, findings, Map.copyOf(observations.current()));
+            ofLastSuccess = findings;
             observations = observations.next();
             failures = 0;
             nextAt = began.plus(interval);
@@ -125,7 +130,8 @@ final class Rounds implements Job {
             if (++failures % FAILURES_BEFORE_RENEWAL == 0) {
                 connections.renew();
             }
-            result = failed(result);
+            findings.include(ofLastSuccess);
+            result = failed(result.health(), findings);
             observations = observations.again();
             nextAt = connections.now().plus(interval.compareTo(RETRY) < 0 ? interval : RETRY);
         }

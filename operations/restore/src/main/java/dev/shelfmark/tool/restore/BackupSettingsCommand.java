@@ -5,12 +5,15 @@ import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.ConfigOption;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Acls;
+import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.KafkaClients;
 import dev.shelfmark.tool.support.kafka.KafkaConnection;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
+import dev.shelfmark.tool.support.kafka.TolerantLeaders;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -89,19 +92,23 @@ public final class BackupSettingsCommand implements Runnable {
     public void run() {
         ResultFile result = new ResultFile("--file", file);
         KafkaConnection connection = brokers.required();
-        try (KafkaClients kafka =
-                new KafkaClients(connection, spec.commandLine().getErr()::println)) {
+        Messages err = spec.commandLine().getErr()::println;
+        try (KafkaClients kafka = new KafkaClients(connection, err);
+                Brokers cluster = ToolContext.of(spec).brokers().connect(connection)) {
+            // We do without some offsets rather than fail, because a cluster in trouble needs its backup most.
+            TolerantLeaders leaders = new TolerantLeaders(cluster);
             SettingsBackup backup = new SettingsBackup(
                     JsonFile.VERSION,
                     kafka.clusterId(),
                     connection.bootstrapServers(),
                     ToolContext.of(spec).clock().millis(),
-                    topics(kafka),
+                    topics(kafka, leaders),
                     acls(kafka),
                     quotas(kafka),
                     groups(kafka));
             requireReplaceable(file, backup);
             JsonFile.write(result, backup);
+            leaders.explain(all -> true).forEach(why -> err.warning("the backup lacks the offsets of " + why));
             spec.commandLine()
                     .getOut()
                     .println("saved cluster " + backup.clusterId() + " in " + file + backup.counts());
@@ -131,7 +138,7 @@ public final class BackupSettingsCommand implements Runnable {
         }
     }
 
-    private List<SettingsBackup.Topic> topics(KafkaClients kafka) {
+    private List<SettingsBackup.Topic> topics(KafkaClients kafka, TolerantLeaders leaders) {
         Set<String> names = new TreeSet<>(kafka.topics().keySet());
         names.remove(MetadataTopic.NAME);
         for (String name : saveRecords) {
@@ -139,24 +146,23 @@ public final class BackupSettingsCommand implements Runnable {
                 throw CommandException.usage("--save-records: the brokers show no topic " + name);
             }
         }
+        List<TopicDescription> described = new ArrayList<>();
+        Iterables.partition(names, KafkaClients.PER_REQUEST).forEach(batch -> described.addAll(kafka.describe(batch)));
+        if (described.size() < names.size()) {
+            throw CommandException.kafka("topics are being created or deleted; try again", null);
+        }
+        Function<String, TopicInfo> settings = kafka.settings(names);
+        Map<TopicPartition, LogRange> ranges = leaders.logRanges(described.stream()
+                .flatMap(topic -> KafkaClients.partitions(topic).stream())
+                .collect(Collectors.toSet()));
         List<SettingsBackup.Topic> topics = new ArrayList<>();
-        for (List<String> batch : Iterables.partition(names, KafkaClients.PER_REQUEST)) {
-            List<TopicDescription> described = kafka.describe(batch);
-            if (described.size() < batch.size()) {
-                throw CommandException.kafka("topics are being created or deleted; try again", null);
+        for (TopicDescription topic : described) {
+            TopicInfo info = settings.apply(topic.name());
+            if (info.config().entries().isEmpty()) {
+                throw CommandException.kafka(
+                        "the topic " + topic.name() + " is being created or deleted; try again", null);
             }
-            Function<String, TopicInfo> settings = kafka.settings(batch);
-            // Skip partitions without a leader rather than fail, because a cluster in trouble needs its backup most.
-            Set<TopicPartition> led = KafkaClients.leaders(described).keySet();
-            Map<TopicPartition, LogRange> ranges = kafka.logRanges(led);
-            for (TopicDescription topic : described) {
-                TopicInfo info = settings.apply(topic.name());
-                if (info.config().entries().isEmpty()) {
-                    throw CommandException.kafka(
-                            "the topic " + topic.name() + " is being created or deleted; try again", null);
-                }
-                topics.add(topic(topic, info, ranges, records(kafka, topic, info)));
-            }
+            topics.add(topic(topic, info, ranges, records(kafka, topic, info)));
         }
         return topics;
     }
@@ -179,9 +185,10 @@ public final class BackupSettingsCommand implements Runnable {
             Map<TopicPartition, LogRange> ranges,
             List<SettingsBackup.SavedRecord> records) {
         List<SettingsBackup.Log> logs = KafkaClients.partitions(topic).stream()
-                .map(ranges::get)
-                .map(range ->
-                        range == null ? SettingsBackup.Log.UNKNOWN : new SettingsBackup.Log(range.start(), range.end()))
+                .map(partition -> ranges.getOrDefault(partition, LogRange.UNKNOWN))
+                .map(range -> range.start() < 0
+                        ? SettingsBackup.Log.UNKNOWN
+                        : new SettingsBackup.Log(range.start(), range.end()))
                 .toList();
         // Take the minimum, because a partition has extra replicas while it is being reassigned.
         int replicas = topic.partitions().stream()

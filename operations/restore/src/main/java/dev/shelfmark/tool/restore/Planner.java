@@ -424,7 +424,6 @@ final class Planner {
 
     /** Names the first ten items, and counts the others. */
     static String listSome(Collection<?> items) {
-        String first = items.stream().limit(10).map(String::valueOf).collect(Collectors.joining(", "));
-        return items.size() > 10 ? first + " and " + Formats.count(items.size() - 10L) + " more" : first;
+        return Formats.some(items, 10);
     }
 }

@@ -33,8 +33,12 @@ record SettingsBackup(
             new SettingsBackup(JsonFile.VERSION, "", "", 0, List.of(), List.of(), List.of(), Map.of());
 
     String counts() {
+        long unknown = topics.stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .filter(Log.UNKNOWN::equals)
+                .count();
         return " (topics: " + topics.size() + ", groups: " + groups.size() + ", ACLs: " + acls.size() + ", quotas: "
-                + quotas.size() + ")";
+                + quotas.size() + (unknown == 0 ? "" : ", partitions without offsets: " + unknown) + ")";
     }
 
     /**
@@ -65,7 +69,7 @@ record SettingsBackup(
 
     /** A partition's log start offset and log end offset. */
     record Log(long start, long end) {
-        /** Used for a partition that had no leader during the backup, or that is not in the backup at all. */
+        /** Used for a partition whose offsets no leader told during the backup, or that is not in the backup at all. */
         static final Log UNKNOWN = new Log(0, -1);
     }
 

@@ -1,9 +1,12 @@
 package dev.shelfmark.tool.audit.dump;
 
+import com.google.common.collect.Maps;
 import com.google.common.math.LongMath;
+import dev.shelfmark.audit.internal.Values;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.audit.CatalogueReader;
 import dev.shelfmark.tool.audit.InspectCommand;
+import dev.shelfmark.tool.audit.TopicPresence;
 import dev.shelfmark.tool.storage.reader.Lineage;
 import dev.shelfmark.tool.storage.reader.OffsetRange;
 import dev.shelfmark.tool.storage.reader.PartitionReader;
@@ -94,12 +97,12 @@ public final class DumpCommand extends InspectCommand {
                 .filter(partition -> partition.liveSegments() > 0)
                 .toList();
         TopicRows.requireOneTopic(partitions);
-        Map<Integer, Long> logStarts = logStarts(partitions);
+        Map<ListedPartition, Long> logStarts = logStarts(partitions);
         RecordPrinter printer = new RecordPrinter(out(), encoding);
         try (RemoteStorage storage = plugin.open()) {
-            for (ListedPartition partition : partitions) {
-                long logStart = logStarts.getOrDefault(partition.key().partition(), 0L);
-                Lineage log = new Lineage(TopicRows.live(catalogue.listing(), partition), logStart);
+            for (Map.Entry<ListedPartition, Long> start : logStarts.entrySet()) {
+                ListedPartition partition = start.getKey();
+                Lineage log = new Lineage(TopicRows.live(catalogue.listing(), partition), start.getValue());
                 try (PartitionReader reader =
                         new PartitionReader(storage, partition, log.slices(), selection, context()::requireRunning)) {
                     for (Record record = reader.next(); record != null; record = reader.next()) {
@@ -133,19 +136,37 @@ public final class DumpCommand extends InspectCommand {
                         : RecordSelection.Isolation.COMMITTED_UNTIL_OPEN);
     }
 
-    private Map<Integer, Long> logStarts(List<ListedPartition> partitions) {
+    /**
+     * Returns the partitions to print, each with the offset at which it begins. A partition whose leader does not tell
+     * that offset is left out, because an operator who names the brokers expects to see no deleted records.
+     */
+    private Map<ListedPartition, Long> logStarts(List<ListedPartition> partitions) {
         try (Brokers cluster =
                 brokers.connect(context(), partitions.get(0).key().clusterId())) {
-            Map<Integer, Long> starts = cluster == null ? Map.of() : TopicRows.logStarts(cluster, partitions);
-            if (starts.size() < partitions.size()) {
+            TopicPresence presence = TopicPresence.ask(
+                    cluster, partitions.stream().map(Values::partition).toList());
+            if (!presence.isPresent(Values.partition(partitions.get(0)))) {
                 err().note("the log start offset is unknown, so the output may include records that were"
                         + " removed with delete-records; "
                         + (cluster == null
                                 ? "add --bootstrap-server to exclude them"
                                 : "the brokers do not show this topic"));
+                return Maps.toMap(partitions, all -> 0L);
             }
-            return starts;
+            presence.whyStartsAreUnknown().forEach(this::warnOfUnknownStart);
+            return Maps.filterValues(
+                    Maps.toMap(partitions, partition -> presence.logStart(Values.partition(partition))),
+                    start -> start >= 0);
         }
+    }
+
+    private void warnOfUnknownStart(String why) {
+        String wayOut = target().copy().isPresent()
+                ? ""
+                : ". With --bootstrap-server none, the command prints all tiered records, including any that were"
+                        + " removed with delete-records";
+        err().warning("left out " + why + wayOut);
+        exitWith(ExitCode.REFUSED.code());
     }
 
     private void printOmissions(ListedPartition partition, PartitionReader reader) {

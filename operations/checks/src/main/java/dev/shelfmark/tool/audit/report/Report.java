@@ -73,6 +73,7 @@ public final class Report {
                     + Formats.count(figures.expired().segments(), "segment")
                     + " below the log start offset, which no consumer can read.");
         }
+        presence.whyStartsAreUnknown().forEach(why -> warn("The figures may include expired segments of " + why + "."));
         if (reader.unreadableRows() > 0) {
             warn("The figures are incomplete: " + Formats.count(reader.unreadableRows(), "row") + " cannot be read.");
         }

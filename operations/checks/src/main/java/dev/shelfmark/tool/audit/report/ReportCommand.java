@@ -62,7 +62,7 @@ public final class ReportCommand extends InspectCommand {
     @Override
     protected void run(CatalogueReader reader) {
         ResultFile result = new ResultFile("--file", file);
-        options.listSelectedTopicsOnly();
+        options.forReadingOnly();
         try (Brokers brokers = brokerOptions.connect(context(), null)) {
             ReportPage page = readPage(reader, brokers);
             progress().end();

@@ -7,7 +7,7 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
-import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.Leaders;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import java.util.LinkedHashMap;
@@ -57,12 +57,12 @@ public final class LateEpochCheck {
         }
     }
 
-    private final @Nullable Brokers brokers;
+    private final @Nullable Leaders leaders;
     private final boolean isSingleRun;
     private final Map<TopicIdPartition, Suspect> suspects = new LinkedHashMap<>();
 
-    public LateEpochCheck(@Nullable Brokers brokers, boolean isSingleRun) {
-        this.brokers = brokers;
+    public LateEpochCheck(@Nullable Leaders leaders, boolean isSingleRun) {
+        this.leaders = leaders;
         this.isSingleRun = isSingleRun;
     }
 
@@ -102,19 +102,17 @@ public final class LateEpochCheck {
 
     /** If a leader has stopped answering, its last answer stands. */
     private void askAgain() {
-        if (brokers == null || suspects.isEmpty()) {
+        if (leaders == null || suspects.isEmpty()) {
             return;
         }
-        Map<TopicIdPartition, PartitionLog> logs = brokers.logs(
+        Map<TopicIdPartition, PartitionLog> logs = leaders.logs(
                 suspects.keySet().stream().map(TopicIdPartition::topic).collect(Collectors.toSet()));
         suspects.keySet().retainAll(logs.keySet());
-        Map<TopicPartition, LogRange> ranges = brokers.logRanges(logs.values().stream()
-                .filter(log -> log.localStart() >= 0)
-                .map(PartitionLog::partition)
-                .collect(Collectors.toSet()));
+        Map<TopicPartition, LogRange> ranges = leaders.logRanges(
+                suspects.keySet().stream().map(TopicIdPartition::topicPartition).collect(Collectors.toSet()));
         logs.forEach((id, log) -> {
             LogRange range = ranges.get(log.partition());
-            if (range != null) {
+            if (range != null && range.start() >= 0) {
                 suspects.computeIfPresent(id, (unused, suspect) -> suspect.with(log, range));
             }
         });

@@ -13,7 +13,7 @@ import dev.shelfmark.tool.check.rules.GapRules;
 import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
 import dev.shelfmark.tool.check.snapshot.SegmentCoverage;
 import dev.shelfmark.tool.support.cluster.Expiry;
-import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.Leaders;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.ReadProbe;
 import java.time.Duration;
@@ -61,22 +61,19 @@ public final class LogStartCheck {
     }
 
     private record Suspect(Finding finding, PartitionLog log, Evidence evidence) {
-        boolean hasLeaderAnswered() {
-            return log.start() >= 0;
-        }
-
-        boolean hasStartMoved() {
-            return hasLeaderAnswered() && !Objects.equals(log.start(), finding.startOffset());
+        /** An unknown start confirms nothing either. The run reports such a partition as not examined. */
+        boolean isConfirmedBy(@Nullable PartitionLog current) {
+            return current != null && Objects.equals(current.start(), finding.startOffset());
         }
     }
 
-    private final @Nullable Brokers brokers;
+    private final @Nullable Leaders leaders;
     private final boolean isSingleRun;
     private final Map<TopicIdPartition, Suspect> suspects = new LinkedHashMap<>();
     private final List<String> justStarted = new ArrayList<>();
 
-    public LogStartCheck(@Nullable Brokers brokers, boolean isSingleRun) {
-        this.brokers = brokers;
+    public LogStartCheck(@Nullable Leaders leaders, boolean isSingleRun) {
+        this.leaders = leaders;
         this.isSingleRun = isSingleRun;
     }
 
@@ -153,11 +150,6 @@ public final class LogStartCheck {
 
     private Finding conclude(Suspect suspect, @Nullable ReadCheck reads) {
         Finding finding = suspect.finding();
-        if (isSingleRun && !suspect.hasLeaderAnswered()) {
-            String detail =
-                    "cannot tell whether the log still starts with expired offsets, because its leader has stopped answering";
-            return Finding.of(FindingCause.NOT_EXAMINED, finding.place(), detail);
-        }
         if (reads == null) {
             return finding.withAdvice(ASK_LEADER);
         }
@@ -188,16 +180,15 @@ public final class LogStartCheck {
     }
 
     private void dropMovedStarts() {
-        if (brokers == null || suspects.isEmpty()) {
+        if (leaders == null || suspects.isEmpty()) {
             return;
         }
-        Map<TopicIdPartition, PartitionLog> logs = brokers.logs(suspects.keySet().stream()
+        Map<TopicIdPartition, PartitionLog> logs = leaders.logs(suspects.keySet().stream()
                 .map(TopicIdPartition::topic)
                 .distinct()
                 .toList());
-        suspects.keySet().retainAll(logs.keySet());
+        suspects.entrySet().removeIf(suspect -> !suspect.getValue().isConfirmedBy(logs.get(suspect.getKey())));
         suspects.replaceAll(
                 (id, old) -> new Suspect(old.finding(), Objects.requireNonNull(logs.get(id)), old.evidence()));
-        suspects.values().removeIf(Suspect::hasStartMoved);
     }
 }

@@ -3,8 +3,8 @@ package dev.shelfmark.tool.check.outcome;
 import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
+import dev.shelfmark.tool.check.snapshot.Sources;
 import dev.shelfmark.tool.support.console.Formats;
-import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.ReadProbe;
 import java.time.Duration;
@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -34,13 +35,14 @@ public final class ReadCheck {
 
     private record Candidate(Finding.Place place, PartitionLog log) {}
 
-    private final Brokers brokers;
+    private final Sources sources;
     private final Runnable beforeEachProbe;
     private final Map<String, List<Candidate>> candidates = new TreeMap<>();
     private final Set<Integer> spared = new HashSet<>();
 
-    public ReadCheck(Brokers brokers, Runnable beforeEachProbe) {
-        this.brokers = brokers;
+    /** Creates a check for sources that have brokers. */
+    public ReadCheck(Sources sources, Runnable beforeEachProbe) {
+        this.sources = sources;
         this.beforeEachProbe = beforeEachProbe;
     }
 
@@ -107,10 +109,13 @@ public final class ReadCheck {
         return chosen;
     }
 
-    /** Asks for the first record, unless an earlier probe may still occupy the leader. */
+    /** Asks for the first record, unless the leader has fallen silent, or an earlier probe may still occupy it. */
     ReadProbe probe(PartitionLog log) {
         beforeEachProbe.run();
-        ReadProbe probe = brokers.probe(log.partition(), ReadProbe.FIRST, spared);
+        if (!sources.findUnanswered(Set.of(log.partition())).isEmpty()) {
+            return ReadProbe.of(log.partition(), ReadProbe.FIRST, log.leader(), ReadProbe.Result.NOTHING_TO_READ);
+        }
+        ReadProbe probe = Objects.requireNonNull(sources.brokers()).probe(log.partition(), ReadProbe.FIRST, spared);
         if (probe.mayOccupyLeader()) {
             spared.add(probe.leader());
         }

@@ -6,6 +6,7 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
+import dev.shelfmark.tool.check.snapshot.Sources;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.LogRange;
@@ -52,6 +53,7 @@ public final class AbandonedEpochCheck {
         }
     }
 
+    private final Sources sources;
     private final Brokers brokers;
 
     /**
@@ -60,8 +62,10 @@ public final class AbandonedEpochCheck {
      */
     private final List<List<UnprovedEnd>> rounds = new ArrayList<>();
 
-    public AbandonedEpochCheck(Brokers brokers) {
-        this.brokers = brokers;
+    /** Creates a check for sources that have brokers. */
+    public AbandonedEpochCheck(Sources sources) {
+        this.sources = sources;
+        this.brokers = Objects.requireNonNull(sources.brokers());
     }
 
     /**
@@ -105,7 +109,7 @@ public final class AbandonedEpochCheck {
     /** Asks the leaders where the epochs really ended, and reports each gap to the consumer. */
     public void finish(Consumer<List<Finding>> found) {
         for (List<UnprovedEnd> round : rounds) {
-            Map<TopicPartition, Long> realEnds = askLeaders(withoutDeletedTopics(round));
+            Map<TopicPartition, Long> realEnds = askLeaders(answerable(round));
             for (UnprovedEnd doubt : round) {
                 Long realEnd = realEnds.get(doubt.partition());
                 if (realEnd != null) {
@@ -117,7 +121,7 @@ public final class AbandonedEpochCheck {
 
     /**
      * Returns the real end of each epoch that ended earlier than the rows suggest. If a topic has been deleted in the
-     * meantime, the whole request fails, so we ask again without that topic.
+     * meantime, or a leader has fallen silent, the whole request fails, so we ask again without those partitions.
      */
     private Map<TopicPartition, Long> askLeaders(List<UnprovedEnd> doubts) {
         if (doubts.isEmpty()) {
@@ -129,7 +133,8 @@ public final class AbandonedEpochCheck {
                             UnprovedEnd::partition,
                             doubt -> new OffsetAndMetadata(doubt.end(), Optional.of(doubt.epoch()), ""))));
         } catch (CommandException e) {
-            List<UnprovedEnd> remaining = withoutDeletedTopics(doubts);
+            sources.findUnanswered(doubts.stream().map(UnprovedEnd::partition).collect(Collectors.toSet()));
+            List<UnprovedEnd> remaining = answerable(doubts);
             if (remaining.size() == doubts.size()) {
                 throw e;
             }
@@ -137,11 +142,12 @@ public final class AbandonedEpochCheck {
         }
     }
 
-    private List<UnprovedEnd> withoutDeletedTopics(List<UnprovedEnd> doubts) {
+    private List<UnprovedEnd> answerable(List<UnprovedEnd> doubts) {
         Map<Uuid, String> names = new HashMap<>();
         doubts.forEach(doubt -> names.put(doubt.topicId(), doubt.partition().topic()));
         Map<Uuid, TopicStatus> statuses = brokers.topicStatuses(names);
         return doubts.stream()
+                .filter(doubt -> !sources.isUnanswered(doubt.partition()))
                 .filter(doubt ->
                         Objects.requireNonNull(statuses.get(doubt.topicId())).presence() != TopicStatus.Presence.GONE)
                 .toList();
@@ -149,10 +155,12 @@ public final class AbandonedEpochCheck {
 
     private Optional<Finding> gap(UnprovedEnd doubt, long realEnd) {
         // Retention may have deleted the later epoch's segments while the rows were read.
-        LogRange log = brokers.logRanges(Set.of(doubt.partition())).get(doubt.partition());
-        long start = log == null ? doubt.end() : Math.max(realEnd, log.start());
+        LogRange log = Objects.requireNonNull(sources.leaders())
+                .logRanges(Set.of(doubt.partition()))
+                .getOrDefault(doubt.partition(), LogRange.UNKNOWN);
+        long start = Math.max(realEnd, log.start());
         long end = doubt.end() - 1;
-        if (start > end) {
+        if (log.start() < 0 || start > end) {
             return Optional.empty();
         }
         String detail = "no readable segment holds offsets " + start + " to " + end

@@ -4,14 +4,15 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
+import dev.shelfmark.tool.check.snapshot.Sources;
 import dev.shelfmark.tool.check.snapshot.TopicExistence;
 import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.Leaders;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TopicStatus;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicIdPartition;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Withdraws the findings about a topic that was deleted, or whose tiering was turned off, while it was being checked.
@@ -26,8 +27,10 @@ public final class EndedTopics {
      * Returns the findings unchanged, or an empty list if the topic has been deleted or is no longer tiered. We ask the
      * brokers only if the rows show recent deletions that could explain the findings.
      */
-    public static List<Finding> confirm(PartitionSnapshot snapshot, List<Finding> findings, @Nullable Brokers brokers) {
-        if (brokers == null || findings.isEmpty() || !mayHaveEnded(snapshot, findings)) {
+    public static List<Finding> confirm(PartitionSnapshot snapshot, List<Finding> findings, Sources sources) {
+        Brokers brokers = sources.brokers();
+        Leaders leaders = sources.leaders();
+        if (brokers == null || leaders == null || findings.isEmpty() || !mayHaveEnded(snapshot, findings)) {
             return findings;
         }
         TopicIdPartition partition = snapshot.partition();
@@ -36,7 +39,7 @@ public final class EndedTopics {
         if (status != null && status.presence() == TopicStatus.Presence.GONE) {
             return List.of();
         }
-        PartitionLog log = brokers.logs(List.of(partition.topic())).get(partition);
+        PartitionLog log = leaders.logs(List.of(partition.topic())).get(partition);
         return log != null && log.topic().isTieringOff() ? List.of() : findings;
     }
 

@@ -25,6 +25,9 @@ public final class SegmentRules {
     private SegmentRules() {}
 
     public static List<Finding> evaluate(PartitionSnapshot snapshot) {
+        if (snapshot.isLeftOut()) {
+            return List.of();
+        }
         if (snapshot.topic().existence() == TopicExistence.DELETED) {
             return evaluateDeletedTopic(snapshot);
         }

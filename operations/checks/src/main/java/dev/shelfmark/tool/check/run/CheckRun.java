@@ -17,11 +17,15 @@ import dev.shelfmark.tool.check.rules.SegmentRules;
 import dev.shelfmark.tool.check.snapshot.CatalogueMode;
 import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
 import dev.shelfmark.tool.check.snapshot.Sources;
+import dev.shelfmark.tool.check.snapshot.TopicExistence;
 import dev.shelfmark.tool.check.snapshot.Topics;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.Leaders;
+import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
+import dev.shelfmark.tool.support.kafka.TolerantLeaders;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -32,10 +36,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,15 +85,12 @@ public final class CheckRun {
     private final CheckScope scope;
     private final SnapshotReader reader;
     private final @Nullable OutcomeCheck outcomes;
-
-    /** Further requests to these leaders would time out, and fail for all other partitions too. */
-    private final Map<TopicIdPartition, Integer> unanswered;
-
     private final @Nullable AbandonedEpochCheck epochs;
 
     private final Set<CheckSummary.Omission> omissions = new HashSet<>();
     private final Set<String> hiddenTopics = new TreeSet<>();
     private final Set<PartitionKey> reportedAsDamaged = new HashSet<>();
+    private final Map<TopicPartition, UUID> existingPartitions = new HashMap<>();
     private @Nullable String whyOffsetsAreUnknown;
     private final Instant began;
     private boolean asksForEpochEnds = true;
@@ -106,11 +109,9 @@ public final class CheckRun {
                 .ifPresent(why -> omit(Unexamined.OBJECTS, "did not look for missing or orphaned objects: " + why));
         this.reader = new SnapshotReader(checker, sources, scope, outcomes, checker.options().quick);
         this.outcomes = outcomes;
-        this.unanswered = outcomes == null ? Map.of() : outcomes.unanswered();
-        Brokers brokers = sources.brokers();
-        this.epochs = outcomes == null || brokers == null || checker.options().quick
+        this.epochs = outcomes == null || sources.brokers() == null || checker.options().quick
                 ? null
-                : new AbandonedEpochCheck(brokers);
+                : new AbandonedEpochCheck(sources);
     }
 
     /** Checks each partition, and passes its findings to the consumer, ordered by cause. */
@@ -132,6 +133,7 @@ public final class CheckRun {
             outcomes.whyNotExamined().ifPresent(reason -> omit(Unexamined.SIZES, reason));
         }
         checkEpochs(found);
+        recordUnanswered();
         recordHiddenTopics();
         reader.whyListingIsIncomplete().ifPresent(reason -> omit(Unexamined.OBJECTS, reason));
         reader.whySizesWereNotCompared().ifPresent(reason -> omit(Unexamined.SIZES, reason));
@@ -160,24 +162,20 @@ public final class CheckRun {
     private Map<PartitionKey, TieredOffsets> readTieredOffsets() {
         Map<PartitionKey, TieredOffsets> offsets = new HashMap<>();
         Brokers brokers = sources.brokers();
-        if (brokers == null) {
+        Leaders leaders = sources.leaders();
+        if (brokers == null || leaders == null) {
             return offsets;
         }
         try {
             // One partition without a leader would make the whole request time out and fail.
-            Set<TopicIdPartition> leaderless = new HashSet<>(brokers.leaderlessTieredPartitions());
-            leaderless.addAll(unanswered.keySet());
+            Set<TopicIdPartition> leaderless = brokers.leaderlessTieredPartitions();
             for (TopicIdPartition id : leaderless) {
                 if (isExamined(id)) {
                     offsets.put(keyOf(id), TieredOffsets.UNKNOWN);
-                    // A leader also gives no offsets for a topic that is being deleted.
-                    if (!unanswered.containsKey(id)
-                            || !topics.wasDeletedSince(keyOf(id).topicId())) {
-                        omit(Unexamined.COVERAGE, noLeader(id));
-                    }
+                    omit(Unexamined.COVERAGE, noLeader(id));
                 }
             }
-            brokers.tieredOffsets(id -> isExamined(id) && !leaderless.contains(id))
+            leaders.tieredOffsets(id -> isExamined(id) && !leaderless.contains(id))
                     .forEach((id, tiered) -> offsets.put(keyOf(id), tiered));
         } catch (CommandException e) {
             whyOffsetsAreUnknown =
@@ -201,6 +199,10 @@ public final class CheckRun {
         if (topics.listed().containsKey(snapshot.key()) || snapshot.hasObjects()) {
             partitions++;
         }
+        if (snapshot.topic().existence() == TopicExistence.PRESENT) {
+            existingPartitions.put(
+                    snapshot.partition().topicPartition(), snapshot.key().topicId());
+        }
         // A copy of the metadata topic keeps only a few of the deleted segments, so we count just its live segments.
         segments +=
                 (sources.hasDatabase() ? snapshot.rows().all() : snapshot.rows().live()).size();
@@ -211,7 +213,7 @@ public final class CheckRun {
         }
         if (outcomes != null) {
             findings = outcomes.add(snapshot, findings, reader.mayMissObjects());
-            findings = EndedTopics.confirm(snapshot, findings, sources.brokers());
+            findings = EndedTopics.confirm(snapshot, findings, sources);
         }
         if (epochs != null) {
             epochs.add(snapshot);
@@ -283,7 +285,7 @@ public final class CheckRun {
         return new Evaluation(snapshot, findings);
     }
 
-    /** Stops asking after the first failure, because each may take as long as the client's timeout. */
+    /** Stops asking after a failure that no silent leader explains, because each may take as long as the client's timeout. */
     private PartitionSnapshot withEpochEnds(PartitionSnapshot snapshot) {
         Brokers brokers = sources.brokers();
         if (brokers == null || !asksForEpochEnds) {
@@ -292,6 +294,10 @@ public final class CheckRun {
         try {
             return snapshot.withEpochEnds(AbandonedSegments.epochEnds(snapshot, brokers, began));
         } catch (CommandException e) {
+            if (!sources.findUnanswered(Set.of(snapshot.partition().topicPartition()))
+                    .isEmpty()) {
+                return snapshot.withLog(LogRange.UNKNOWN);
+            }
             if (!topics.wasDeletedSince(snapshot.key().topicId())) {
                 asksForEpochEnds = false;
                 omit(Unexamined.COVERAGE, AbandonedEpochCheck.whyNotExamined(e));
@@ -358,7 +364,11 @@ public final class CheckRun {
             hiddenTopics.add(topic);
             return Set.of(new CheckSummary.Omission(Unexamined.PARTITIONS, hidden(topic)));
         }
-        if (snapshot.isLeaderless() && !topics.wasDeletedSince(snapshot.key().topicId())) {
+        if (sources.isUnanswered(snapshot.partition().topicPartition())) {
+            return Set.of(new CheckSummary.Omission(Unexamined.PARTITIONS, "the partition's leader does not answer"));
+        }
+        if ((snapshot.isLeaderless() || snapshot.isLeftOut())
+                && !topics.wasDeletedSince(snapshot.key().topicId())) {
             omit(Unexamined.PARTITIONS, noLeader(snapshot.partition()));
             return Set.of(new CheckSummary.Omission(Unexamined.PARTITIONS, NO_LEADER));
         }
@@ -374,11 +384,22 @@ public final class CheckRun {
                 .orElse(Set.of());
     }
 
-    private String noLeader(TopicIdPartition partition) {
-        Integer silent = unanswered.get(partition);
-        return silent == null
-                ? "a partition of " + partition.topic() + " has no leader"
-                : "broker " + silent + " does not answer, so the partitions that it leads were left out";
+    private static String noLeader(TopicIdPartition partition) {
+        return "a partition of " + partition.topic() + " has no leader";
+    }
+
+    /** This comes last, because a leader can fall silent in any step, including the probes. */
+    private void recordUnanswered() {
+        TolerantLeaders leaders = sources.tolerant();
+        if (leaders != null) {
+            leaders.explain(this::stillExists).forEach(why -> omit(Unexamined.PARTITIONS, "did not examine " + why));
+        }
+    }
+
+    /** A leader also gives no offsets for a topic that is being deleted. */
+    private boolean stillExists(TopicPartition partition) {
+        UUID topicId = existingPartitions.get(partition);
+        return topicId != null && !topics.wasDeletedSince(topicId);
     }
 
     private static String hidden(String topics) {

@@ -10,6 +10,7 @@ import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.cli.TopicCopy;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.TolerantLeaders;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +42,8 @@ public record Checkers(
     private ConsistencyChecker build(
             String clusterId, CatalogueListing listing, StoreAdministration store, @Nullable TopicCopy copy) {
         Brokers own = brokers != null && brokers.clusterId().equals(clusterId) ? brokers : null;
-        Sources sources = new Sources(clusterId, filter, listing, store, own, copy);
+        TolerantLeaders tolerant = own != null && options.onlyReads() ? new TolerantLeaders(own) : null;
+        Sources sources = new Sources(clusterId, filter, listing, store, own, tolerant, copy);
         return new ConsistencyChecker(sources, options, context, progress);
     }
 }

@@ -1,7 +1,6 @@
 package dev.shelfmark.tool.check.run;
 
 import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.outcome.KnownCauses;
 import dev.shelfmark.tool.check.outcome.LateEpochCheck;
@@ -21,6 +20,7 @@ import dev.shelfmark.tool.check.snapshot.Topics;
 import dev.shelfmark.tool.support.cluster.UploadProgress;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.Leaders;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,7 +30,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +47,7 @@ final class OutcomeCheck {
     private final LateEpochCheck lateEpochs;
     private final @Nullable ReadCheck reads;
     private final Topics topics;
-    private final CatalogueListing listing;
+    private final Sources sources;
     private final Consumer<String> notes;
     private final Set<PartitionKey> skipped = new HashSet<>();
 
@@ -57,8 +56,9 @@ final class OutcomeCheck {
         Brokers brokers = sources.brokers();
         CheckOptions options = checker.options();
         this.topics = checker.topics();
-        this.logs = brokers == null ? Map.of() : brokers.logs(topics.selectedNames());
-        this.listing = sources.listing();
+        Leaders leaders = sources.leaders();
+        this.logs = leaders == null ? Map.of() : leaders.logs(topics.selectedNames());
+        this.sources = sources;
         this.observations = observations;
         this.notes = notes;
         // A time before the rows are read. With a later time, a slow check would mistake its own delay for a stall.
@@ -66,10 +66,10 @@ final class OutcomeCheck {
         KnownCauses causes = new KnownCauses(topics.status(), brokers);
         this.uploads = new UploadCheck(brokers, causes, options, now);
         this.retention = new RetentionCheck(sources, causes, options, now);
-        this.logStarts = new LogStartCheck(brokers, observations.isSingleRun());
-        this.lateEpochs = new LateEpochCheck(brokers, observations.isSingleRun());
+        this.logStarts = new LogStartCheck(leaders, observations.isSingleRun());
+        this.lateEpochs = new LateEpochCheck(leaders, observations.isSingleRun());
         this.reads = brokers != null && probes(brokers, options.probe)
-                ? new ReadCheck(brokers, checker::requireRunning)
+                ? new ReadCheck(sources, checker::requireRunning)
                 : null;
     }
 
@@ -106,14 +106,6 @@ final class OutcomeCheck {
                 : log.bytes() - first.logBytes();
     }
 
-    /** Returns the partitions that have a leader which did not answer, with that leader. */
-    Map<TopicIdPartition, Integer> unanswered() {
-        return logs.entrySet().stream()
-                .filter(each -> each.getValue().leader() >= 0 && each.getValue().start() < 0)
-                .collect(Collectors.toMap(
-                        Map.Entry::getKey, each -> each.getValue().leader()));
-    }
-
     /**
      * Returns a partition's findings with those about its outcomes added. A stall replaces the findings about the
      * unfinished uploads or deletions that are part of it.
@@ -125,7 +117,8 @@ final class OutcomeCheck {
         PartitionOutcome earlier =
                 observations.earlier(snapshot.key(), snapshot.topic().name());
         observations.put(snapshot.key(), earlier.outdated());
-        if (findings.stream().anyMatch(Finding::needsRecovery)) {
+        if (findings.stream().anyMatch(Finding::needsRecovery)
+                || sources.isUnanswered(snapshot.partition().topicPartition())) {
             return findings;
         }
         PartitionLog log = logs.get(snapshot.partition());
@@ -135,7 +128,7 @@ final class OutcomeCheck {
         List<Finding> all = new ArrayList<>(findings);
         boolean uploadIsStalled = uploads.addStalledAttempts(snapshot, progress, all);
         boolean deletionIsStalled = retention.addStalledDeletion(snapshot, log, all);
-        if (log == null || log.start() < 0 || log.end() < 0 || log.localStart() < 0) {
+        if (log == null || log.whyIncomplete().isPresent()) {
             return all;
         }
         RemoteSize remote = remoteSize(snapshot);
@@ -169,7 +162,7 @@ final class OutcomeCheck {
         PartitionRows rows = snapshot.rows();
         return rows.excerpt() == null
                 ? observations.sizes().ofAllRows(snapshot.key(), topics.version(snapshot.key()), rows.all())
-                : observations.sizes().ofExcerpt(snapshot.key(), rows.excerpt(), listing);
+                : observations.sizes().ofExcerpt(snapshot.key(), rows.excerpt(), sources.listing());
     }
 
     /** Sends the probes, and returns the findings that are known only once all partitions have been added. */
@@ -194,9 +187,8 @@ final class OutcomeCheck {
 
     private void noteUnknownWait(String what, List<String> partitions) {
         if (!partitions.isEmpty()) {
-            String some = partitions.stream().sorted().limit(3).collect(Collectors.joining(", "));
-            String more = partitions.size() > 3 ? " and " + Formats.count(partitions.size() - 3L) + " more" : "";
-            notes.accept(what + " in " + some + more + ". That is normal for a moment, and a single run cannot tell"
+            String some = Formats.some(partitions.stream().sorted().toList(), 3);
+            notes.accept(what + " in " + some + ". That is normal for a moment, and a single run cannot tell"
                     + " for how long. 'shelfmark monitor' can");
         }
     }

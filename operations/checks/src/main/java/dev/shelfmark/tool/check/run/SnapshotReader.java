@@ -16,7 +16,7 @@ import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
 import dev.shelfmark.tool.check.snapshot.SegmentObjects;
 import dev.shelfmark.tool.check.snapshot.Sources;
 import dev.shelfmark.tool.check.snapshot.Topics;
-import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.Leaders;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
@@ -99,13 +99,13 @@ final class SnapshotReader {
         }
         keys.removeIf(scope.partitions().negate().or(topics::isDeletedCompletely));
         keys.addAll(scope.required());
-        Set<TopicIdPartition> unanswered =
-                outcomes == null ? Set.of() : outcomes.unanswered().keySet();
-        Map<PartitionKey, LogRange> logs = topics.logs(keys.stream()
-                .filter(key -> !unanswered.contains(topics.partition(key)))
-                .toList());
-        BiConsumer<PartitionKey, PartitionRows> withRows = (key, rows) ->
-                action.accept(snapshot(key, rows, logs.getOrDefault(key, LogRange.UNKNOWN), tiered.apply(key)));
+        Map<PartitionKey, LogRange> logs = topics.logs(keys);
+        BiConsumer<PartitionKey, PartitionRows> withRows = (key, rows) -> {
+            // The leader may have fallen silent since, and we must not wait for it again in each of its partitions.
+            boolean isUnanswered = sources.isUnanswered(topics.partition(key).topicPartition());
+            LogRange log = isUnanswered ? LogRange.UNKNOWN : logs.getOrDefault(key, LogRange.UNKNOWN);
+            action.accept(snapshot(key, rows, log, tiered.apply(key)));
+        };
         List<PartitionKey> unread = keys.stream().sorted(ORDER).toList();
         if (endsOnly) {
             unread = readExcerpts(unread, logs, tiered, withRows);
@@ -281,18 +281,19 @@ final class SnapshotReader {
 
     /** Asks the leader again where the log begins and ends, and for its size if retention depends on that. */
     PartitionSnapshot withCurrentLog(PartitionSnapshot snapshot) {
+        PartitionLog onDisk = readLocalLog(snapshot);
         LogRange log = topics.logs(List.of(snapshot.key())).getOrDefault(snapshot.key(), snapshot.log());
-        return snapshot.withLog(log).withOnDisk(readLocalLog(snapshot));
+        return snapshot.withLog(log).withOnDisk(onDisk);
     }
 
     private @Nullable PartitionLog readLocalLog(PartitionSnapshot snapshot) {
-        Brokers brokers = sources.brokers();
+        Leaders leaders = sources.leaders();
         TopicInfo topic = snapshot.topic().info();
-        if (brokers == null || topic == null || topic.retentionBytes() < 0) {
+        if (leaders == null || topic == null || topic.retentionBytes() < 0) {
             return null;
         }
         return localLogs
-                .computeIfAbsent(topic.name(), name -> brokers.logs(List.of(name)))
+                .computeIfAbsent(topic.name(), name -> leaders.logs(List.of(name)))
                 .get(snapshot.partition());
     }
 }

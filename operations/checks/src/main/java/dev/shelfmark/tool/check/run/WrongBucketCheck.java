@@ -204,8 +204,8 @@ public final class WrongBucketCheck {
         List<SegmentRecord> lost = snapshot.lostRows().stream()
                 .filter(row -> snapshot.objectsOf(row) == null)
                 .toList();
-        if (lost.isEmpty()) {
-            return lost;
+        if (lost.isEmpty() || snapshot.isLeftOut()) {
+            return List.of();
         }
         // A broker may have deleted a segment since its row was read.
         PartitionRows current = reader.readRows(snapshot.key());

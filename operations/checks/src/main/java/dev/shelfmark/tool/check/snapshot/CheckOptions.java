@@ -38,8 +38,8 @@ public final class CheckOptions {
     /** Whether leaders are asked to read a tiered record. */
     public ProbeOption probe = ProbeOption.off();
 
-    /** Whether to list only the partitions of the selected topics, rather than the whole catalogue. */
-    boolean selectedTopicsOnly;
+    /** See {@link #forReadingOnly}. */
+    private boolean onlyReads;
 
     /** Whether the bucket's unknown topics belong to this cluster, as {@code repair --unknown-topics} confirms. */
     public boolean ownsAllTopics;
@@ -57,10 +57,15 @@ public final class CheckOptions {
 
     /**
      * Lets a check of selected topics ignore the rest of the catalogue, and any check leave out the topics whose settings
-     * it may not read. Commands that change something must not call this, because they look for signs of lost rows in all topics.
+     * it may not read, and the partitions whose offsets are unknown. Commands that change something must not call this,
+     * because they look for signs of lost rows in all topics, and must not decide without a leader's answer.
      */
-    public void listSelectedTopicsOnly() {
-        selectedTopicsOnly = true;
+    public void forReadingOnly() {
+        onlyReads = true;
+    }
+
+    public boolean onlyReads() {
+        return onlyReads;
     }
 
     /** Lets the operator's option decide whether to probe. Without this call, no probe is sent. */
@@ -74,7 +79,7 @@ public final class CheckOptions {
         CheckOptions copy = stalledAfter(stalledAfter);
         copy.age = age;
         copy.quick = isQuick;
-        copy.listSelectedTopicsOnly();
+        copy.forReadingOnly();
         return copy;
     }
 

@@ -286,6 +286,14 @@ public record PartitionSnapshot(
     }
 
     /**
+     * Whether a command that only reads must leave the partition's segments alone, because its offsets are unknown. For
+     * example, without the log start offset, the objects of an expired segment would seem to be lost.
+     */
+    public boolean isLeftOut() {
+        return options.onlyReads() && topic.existence() == TopicExistence.PRESENT && log.start() < 0;
+    }
+
+    /**
      * The action that retires a row without deleting its objects, and records {@code repair} instead of a broker as the
      * author of the change.
      */

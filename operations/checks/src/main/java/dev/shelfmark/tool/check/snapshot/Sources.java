@@ -7,13 +7,19 @@ import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.TopicCopy;
 import dev.shelfmark.tool.support.cluster.Statuses;
 import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.Leaders;
+import dev.shelfmark.tool.support.kafka.TolerantLeaders;
 import java.time.Instant;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The catalogue and the brokers that a checker reads, for the selected partitions of one cluster.
  *
  * @param brokers null if none are configured for this cluster
+ * @param tolerant asks those brokers for offsets if the command only reads; otherwise null
  * @param copy the copy of Kafka's metadata topic that stands in for the catalogue; null if the command has a database
  */
 public record Sources(
@@ -22,10 +28,32 @@ public record Sources(
         CatalogueListing listing,
         StoreAdministration administration,
         @Nullable Brokers brokers,
+        @Nullable TolerantLeaders tolerant,
         @Nullable TopicCopy copy) {
 
     public boolean hasDatabase() {
         return copy == null;
+    }
+
+    /** Returns the way in which this command asks for offsets; null if it has no brokers. */
+    public @Nullable Leaders leaders() {
+        return tolerant == null ? brokers : tolerant;
+    }
+
+    /** Whether a command that only reads has asked for one of this partition's offsets in vain. */
+    public boolean isUnanswered(TopicPartition partition) {
+        return tolerant != null && tolerant.isUnanswered(partition);
+    }
+
+    /**
+     * Asks again which of these partitions have fallen silent, after some other request about them has failed. For a
+     * command that changes something, the answer is always none, so that the failure stands.
+     */
+    public Set<TopicPartition> findUnanswered(Set<TopicPartition> partitions) {
+        if (tolerant != null) {
+            tolerant.logRanges(partitions);
+        }
+        return partitions.stream().filter(this::isUnanswered).collect(Collectors.toSet());
     }
 
     /** Reads the cluster's current status. */

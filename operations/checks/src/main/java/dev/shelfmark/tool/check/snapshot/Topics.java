@@ -22,6 +22,7 @@ import dev.shelfmark.tool.support.cluster.DeletionMarks;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.Leaders;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import dev.shelfmark.tool.support.kafka.TopicStatus;
@@ -84,11 +85,11 @@ public final class Topics {
      */
     public static Topics read(Sources sources, CheckOptions options, Set<PartitionKey> inBucket, Instant now) {
         Topics read = new Topics(sources, sources.readStatus(now), options.ownsAllTopics);
-        read.listPartitions(options.selectedTopicsOnly ? sources.filter().topic() : null);
+        read.listPartitions(options.onlyReads() ? sources.filter().topic() : null);
         Brokers brokers = sources.brokers();
         if (brokers != null) {
             read.askBrokers(
-                    brokers, options.selectedTopicsOnly ? brokers.topics(read.withoutSettings::add) : brokers.topics());
+                    brokers, options.onlyReads() ? brokers.topics(read.withoutSettings::add) : brokers.topics());
             read.classifyDeletedTopics(inBucket, options, now);
         }
         return read;
@@ -305,7 +306,7 @@ public final class Topics {
     }
 
     /**
-     * The partitions listed in the catalogue. After {@link CheckOptions#listSelectedTopicsOnly}, only those of the
+     * The partitions listed in the catalogue. After {@link CheckOptions#forReadingOnly}, only those of the
      * selected topics.
      */
     public Map<PartitionKey, ListedPartition> listed() {
@@ -401,8 +402,9 @@ public final class Topics {
             }
         }
         Map<PartitionKey, LogRange> logs = new HashMap<>();
-        if (brokers != null && !led.isEmpty()) {
-            brokers.logRanges(led.keySet()).forEach((partition, log) -> logs.put(led.get(partition), log));
+        Leaders leaders = sources.leaders();
+        if (leaders != null && !led.isEmpty()) {
+            leaders.logRanges(led.keySet()).forEach((partition, log) -> logs.put(led.get(partition), log));
         }
         return logs;
     }

@@ -16,6 +16,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -63,6 +64,18 @@ final class RestoreTopicPlanTest {
                 + TextualId.of(byMistake.segmentId());
         assertThat(Files.readAllLines(objects))
                 .containsExactlyInAnyOrder(path + ".log", path + ".indexes", path + ".rsm-manifest");
+    }
+
+    /** All rows of a deleted topic would be restored, including those of records that are still live. */
+    @Test
+    void aSilentLeaderIsNotTakenForADeletedTopic() throws IOException {
+        deleted(Duration.ofHours(1));
+        orders.write(1).upload();
+        orders.shell.topic(orders.rows.key().topicId(), "orders", -1);
+        orders.shell.brokers.hang(new TopicPartition("orders", 0));
+
+        assertThat(plan("").exits(4).err()).contains("no answer from a leader");
+        assertThat(objects).doesNotExist();
     }
 
     @Test

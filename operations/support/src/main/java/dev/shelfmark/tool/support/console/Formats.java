@@ -5,7 +5,9 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.Collection;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /** Formats sizes, numbers, times, durations and paragraphs for people. */
 public final class Formats {
@@ -40,6 +42,12 @@ public final class Formats {
     /** Formats a number of things as {@code 1 segment} or {@code 1,954 segments}. */
     public static String count(long number, String noun) {
         return count(number) + " " + noun + (number == 1 ? "" : "s");
+    }
+
+    /** Lists at most this many of the things, as in {@code a, b, c and 4 more}. */
+    public static String some(Collection<?> things, int most) {
+        String first = things.stream().limit(most).map(String::valueOf).collect(Collectors.joining(", "));
+        return things.size() > most ? first + " and " + count((long) things.size() - most) + " more" : first;
     }
 
     /** Formats an instant as {@code 2026-05-03 10:15:00 UTC}. */

@@ -20,7 +20,7 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /** A Kafka cluster, as seen by an operator's client. Every call has a time limit. */
-public interface Brokers extends AutoCloseable {
+public interface Brokers extends Leaders, AutoCloseable {
 
     /**
      * Makes all later calls, including writes, give up at this deadline, give or take a second. A
@@ -61,6 +61,9 @@ public interface Brokers extends AutoCloseable {
      */
     Map<TopicIdPartition, Long> localStarts(Predicate<TopicIdPartition> wanted);
 
+    /** The partitions of the tiered topics that this login may see. */
+    Set<TopicIdPartition> tieredPartitions();
+
     /** The partitions that have no leader, among the tiered topics that this login may see. */
     Set<TopicIdPartition> leaderlessTieredPartitions();
 
@@ -100,7 +103,8 @@ public interface Brokers extends AutoCloseable {
         });
     }
 
-    /** Returns what each leader expects the remote storage to hold, for the same partitions as {@link #localStarts}. */
+    /** Covers the same partitions as {@link #localStarts}, and fails if a leader does not answer. */
+    @Override
     default Map<TopicIdPartition, TieredOffsets> tieredOffsets(Predicate<TopicIdPartition> wanted) {
         Map<TopicIdPartition, Long> localStarts = localStarts(wanted);
         Map<TopicPartition, Long> latest = latestTieredOffsets(localStarts.keySet().stream()
@@ -112,11 +116,21 @@ public interface Brokers extends AutoCloseable {
         return offsets;
     }
 
+    @Override
+    default Map<TopicIdPartition, PartitionLog> logs(Collection<String> topics) {
+        return logs(topics, Set.of());
+    }
+
+    /** Like {@link #logs(Collection)}, but does not wait for the skipped partitions, whose offsets stay unknown. */
+    Map<TopicIdPartition, PartitionLog> logs(Collection<String> topics, Set<TopicPartition> skipped);
+
     /**
-     * Returns the logs of all partitions of these topics, skipping topics that do not exist. This works even while
-     * tiered storage is paused.
+     * Asks for one offset of each partition, and returns an entry for each, even if its leader has not answered within
+     * ten seconds. Commands use this through {@link TolerantLeaders}.
+     *
+     * @throws CommandException if a leader is {@linkplain #brokersBefore39 too old} for the question
      */
-    Map<TopicIdPartition, PartitionLog> logs(Collection<String> topics);
+    Map<TopicPartition, OffsetAnswer> askLeaders(Set<TopicPartition> partitions, OffsetKind kind);
 
     /**
      * Returns the size in bytes of each replica of a topic, by broker id. Brokers that do not answer are left out, and
@@ -154,7 +168,8 @@ public interface Brokers extends AutoCloseable {
      */
     Map<TopicPartition, Long> earlierEpochEnds(Map<TopicPartition, OffsetAndMetadata> expected);
 
-    /** Returns where the log of each partition begins and ends, skipping partitions that no longer exist. */
+    /** Fails if a leader does not answer, so a partition that the result lacks has been deleted. */
+    @Override
     Map<TopicPartition, LogRange> logRanges(Set<TopicPartition> partitions);
 
     /**

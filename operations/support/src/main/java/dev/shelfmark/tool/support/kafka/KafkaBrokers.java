@@ -147,8 +147,13 @@ public final class KafkaBrokers implements Brokers {
     }
 
     @Override
-    public Map<TopicIdPartition, PartitionLog> logs(Collection<String> topics) {
-        return logs.of(topics);
+    public Map<TopicIdPartition, PartitionLog> logs(Collection<String> topics, Set<TopicPartition> skipped) {
+        return logs.of(topics, skipped);
+    }
+
+    @Override
+    public Map<TopicPartition, OffsetAnswer> askLeaders(Set<TopicPartition> partitions, OffsetKind kind) {
+        return logs.ask(partitions, kind);
     }
 
     @Override
@@ -239,35 +244,29 @@ public final class KafkaBrokers implements Brokers {
     }
 
     @Override
+    public Set<TopicIdPartition> tieredPartitions() {
+        return describeTieredTopics().stream()
+                .flatMap(topic -> KafkaClients.partitions(topic).stream()
+                        .map(partition -> new TopicIdPartition(topic.topicId(), partition)))
+                .collect(Collectors.toSet());
+    }
+
+    @Override
     public Map<TopicIdPartition, Long> localStarts(Predicate<TopicIdPartition> wanted) {
-        Map<TopicPartition, Uuid> ids = new HashMap<>();
-        for (TopicDescription topic : describeTieredTopics()) {
-            KafkaClients.partitions(topic).stream()
-                    .filter(partition -> wanted.test(new TopicIdPartition(topic.topicId(), partition)))
-                    .forEach(partition -> ids.put(partition, topic.topicId()));
-        }
+        Map<TopicPartition, TopicIdPartition> ids = tieredPartitions().stream()
+                .filter(wanted)
+                .collect(Collectors.toMap(TopicIdPartition::topicPartition, id -> id));
         Map<TopicIdPartition, Long> starts = new HashMap<>();
-        kafka.offsets(ids.keySet(), OffsetSpec.earliestLocal())
-                .forEach((partition, start) ->
-                        starts.put(new TopicIdPartition(ids.get(partition), partition), start.offset()));
+        kafka.offsets(ids.keySet(), OffsetKind.LOCAL_START)
+                .forEach((partition, start) -> starts.put(ids.get(partition), start.offset()));
         return starts;
     }
 
     @Override
     public Map<TopicPartition, Long> latestTieredOffsets(Set<TopicPartition> partitions) {
         Map<TopicPartition, Long> latest = new HashMap<>();
-        try {
-            kafka.offsets(partitions, OffsetSpec.latestTiered())
-                    .forEach((partition, last) -> latest.put(partition, last.offset()));
-        } catch (CommandException e) {
-            if (e.getCause() instanceof UnsupportedVersionException tooOld) {
-                throw CommandException.kafka(
-                        "the brokers at " + connection
-                                + " cannot report which offsets are tiered, because that needs Kafka 3.9 or newer",
-                        tooOld);
-            }
-            throw e;
-        }
+        kafka.offsets(partitions, OffsetKind.LATEST_TIERED)
+                .forEach((partition, last) -> latest.put(partition, last.offset()));
         return latest;
     }
 

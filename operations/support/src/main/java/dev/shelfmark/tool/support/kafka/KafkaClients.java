@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.support.kafka;
 
 import com.google.common.collect.Iterables;
+import com.google.common.util.concurrent.Futures;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -10,6 +11,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
@@ -40,6 +42,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,17 +100,11 @@ public final class KafkaClients implements AutoCloseable {
      * @param action completes "the brokers could not"
      */
     public <T> T get(String action, Future<T> answer) {
-        try {
-            return await(answer);
-        } catch (ExecutionException e) {
-            throw BrokerErrors.translate(connection, action, e);
-        } catch (TimeoutException e) {
-            // Reported like a timeout of Kafka's client.
-            throw BrokerErrors.translate(connection, action, new org.apache.kafka.common.errors.TimeoutException(e));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw CommandException.kafka("interrupted while trying to " + action, e);
+        Optional<Throwable> failure = failureOf(action, answer);
+        if (failure.isPresent()) {
+            throw translate(action, failure.get());
         }
+        return Futures.getUnchecked(answer);
     }
 
     /** Waits for an answer as {@link #get} does; empty if the brokers answer with the expected error. */
@@ -124,6 +121,30 @@ public final class KafkaClients implements AutoCloseable {
 
     <T> Optional<T> ifExists(String action, Future<T> answer) {
         return getUnless(UnknownTopicOrPartitionException.class, action, answer);
+    }
+
+    /**
+     * Waits for an answer, and returns why none came; empty if one did. Unlike {@link #get}, this does not probe the
+     * brokers to explain a timeout, which can take seconds, and so must not be repeated for each partition.
+     */
+    Optional<Throwable> failureOf(String action, Future<?> answer) {
+        try {
+            await(answer);
+            return Optional.empty();
+        } catch (ExecutionException e) {
+            return Optional.of(Objects.requireNonNullElse(e.getCause(), e));
+        } catch (TimeoutException e) {
+            // Reported like a timeout of Kafka's client.
+            return Optional.of(new org.apache.kafka.common.errors.TimeoutException(e));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw CommandException.kafka("interrupted while trying to " + action, e);
+        }
+    }
+
+    /** Returns the error with which {@link #get} reports a {@linkplain #failureOf failure}. */
+    CommandException translate(String action, Throwable failure) {
+        return BrokerErrors.translate(connection, action, failure);
     }
 
     private <T> T await(Future<T> answer) throws ExecutionException, TimeoutException, InterruptedException {
@@ -189,9 +210,9 @@ public final class KafkaClients implements AutoCloseable {
 
     /** See {@link Brokers#logRanges}. */
     public Map<TopicPartition, LogRange> logRanges(Set<TopicPartition> partitions) {
-        Map<TopicPartition, ListOffsetsResultInfo> ends = offsets(partitions, OffsetSpec.latest());
+        Map<TopicPartition, ListOffsetsResultInfo> ends = offsets(partitions, OffsetKind.END);
         Map<TopicPartition, LogRange> ranges = new HashMap<>();
-        offsets(partitions, OffsetSpec.earliest()).forEach((partition, start) -> {
+        offsets(partitions, OffsetKind.START).forEach((partition, start) -> {
             ListOffsetsResultInfo end = ends.get(partition);
             if (end != null) {
                 int epoch = start.leaderEpoch().orElse(-1);
@@ -205,12 +226,14 @@ public final class KafkaClients implements AutoCloseable {
      * Lists offsets, skipping partitions that have been deleted since the caller listed them. Kafka's client remembers
      * their leaders, and would otherwise keep asking those brokers until it timed out.
      */
-    Map<TopicPartition, ListOffsetsResultInfo> offsets(Collection<TopicPartition> partitions, OffsetSpec which) {
+    Map<TopicPartition, ListOffsetsResultInfo> offsets(Collection<TopicPartition> partitions, OffsetKind kind) {
         Set<String> topics = partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet());
         Set<String> existing =
                 describe(topics).stream().map(TopicDescription::name).collect(Collectors.toSet());
         Map<TopicPartition, OffsetSpec> request = new HashMap<>();
-        partitions.stream().filter(each -> existing.contains(each.topic())).forEach(each -> request.put(each, which));
+        partitions.stream()
+                .filter(each -> existing.contains(each.topic()))
+                .forEach(each -> request.put(each, kind.spec()));
         Map<TopicPartition, ListOffsetsResultInfo> offsets = new HashMap<>();
         ListOffsetsResult answers = admin.listOffsets(request);
         for (TopicPartition partition : request.keySet()) {
@@ -218,12 +241,30 @@ public final class KafkaClients implements AutoCloseable {
                 ifExists("list the offsets of " + partition, answers.partitionResult(partition))
                         .ifPresent(offset -> offsets.put(partition, offset));
             } catch (CommandException e) {
-                if (!describe(List.of(partition.topic())).isEmpty()) {
-                    throw e;
+                requireSupported(kind, e.getCause());
+                List<TopicDescription> topic = describe(List.of(partition.topic()));
+                if (!topic.isEmpty()) {
+                    throw withLikelyCause(e, kind.whyUnknown(leaders(topic).getOrDefault(partition, -1)));
                 }
             }
         }
         return offsets;
+    }
+
+    private static CommandException withLikelyCause(CommandException failure, String why) {
+        return failure.getCause() instanceof org.apache.kafka.common.errors.TimeoutException timeout
+                ? CommandException.kafka(failure.getMessage() + ", because " + why, timeout)
+                : failure;
+    }
+
+    /** Fails if a leader has not told this kind of offset because it is too old, which is no outage. */
+    void requireSupported(OffsetKind kind, @Nullable Throwable failure) {
+        if (kind == OffsetKind.LATEST_TIERED && failure instanceof UnsupportedVersionException) {
+            throw CommandException.kafka(
+                    "the brokers at " + connection
+                            + " cannot report which offsets are tiered, because that needs Kafka 3.9 or newer",
+                    failure);
+        }
     }
 
     /** A topic's partitions, in order. */

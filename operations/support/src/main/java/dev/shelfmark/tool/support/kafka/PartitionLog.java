@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.support.kafka;
 
+import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -27,6 +28,14 @@ public record PartitionLog(
     /** Whether some records are no longer on the leader's disk, so that they are read from the remote storage. */
     public boolean hasRemoteOnlyRecords() {
         return topic.tiered() && start >= 0 && start < localStart;
+    }
+
+    /** Returns the likely reason why an offset is unknown, as a clause that can follow "because"; empty if none is. */
+    public Optional<String> whyIncomplete() {
+        if (start < 0 || localStart < 0) {
+            return Optional.of(OffsetKind.START.whyUnknown(leader));
+        }
+        return end < 0 || stable < 0 ? Optional.of(OffsetKind.END.whyUnknown(leader)) : Optional.empty();
     }
 
     /** Returns the same log with another size on disk. */

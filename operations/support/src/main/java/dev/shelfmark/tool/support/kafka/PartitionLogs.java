@@ -1,7 +1,9 @@
 package dev.shelfmark.tool.support.kafka;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import dev.shelfmark.tool.support.console.Messages;
-import dev.shelfmark.tool.support.failure.CommandException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -11,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.DescribeLogDirsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
@@ -22,6 +25,7 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RetriableException;
 
 /**
  * Asks partition leaders about their logs. If a leader fails to return one value, that value is reported as unknown,
@@ -30,6 +34,7 @@ import org.apache.kafka.common.TopicPartition;
 final class PartitionLogs {
 
     private static final int TIMEOUT_MS = 10_000;
+    private static final String LIST = "list offsets";
 
     private final KafkaClients kafka;
     private final Messages notices;
@@ -40,18 +45,38 @@ final class PartitionLogs {
         this.notices = notices;
     }
 
-    /** See {@link Brokers#logs}. */
-    Map<TopicIdPartition, PartitionLog> of(Collection<String> names) {
+    /** See {@link Brokers#askLeaders}. */
+    Map<TopicPartition, OffsetAnswer> ask(Set<TopicPartition> partitions, OffsetKind kind) {
+        Map<TopicPartition, Integer> leaders = KafkaClients.leaders(
+                kafka.describe(partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet())));
+        Map<TopicPartition, KafkaFuture<ListOffsetsResultInfo>> requests =
+                list(Sets.intersection(partitions, leaders.keySet()), kind.spec(), IsolationLevel.READ_UNCOMMITTED);
+        requests.values()
+                .forEach(request ->
+                        kafka.failureOf(LIST, request).ifPresent(failure -> kafka.requireSupported(kind, failure)));
+        return Maps.toMap(partitions, partition -> {
+            int leader = leaders.getOrDefault(partition, -1);
+            return listed(requests, partition)
+                    .map(found -> new OffsetAnswer(
+                            leader, true, found.offset(), found.leaderEpoch().orElse(-1)))
+                    .orElse(OffsetAnswer.unknown(leader));
+        });
+    }
+
+    /** See {@link Brokers#logs(Collection, Set)}. */
+    Map<TopicIdPartition, PartitionLog> of(Collection<String> names, Set<TopicPartition> skipped) {
         List<TopicDescription> topics = kafka.describe(names);
         Function<String, TopicInfo> settings = kafka.settings(names);
         Map<TopicPartition, Integer> leaders = KafkaClients.leaders(topics);
-        ListOffsetsResult starts = list(leaders.keySet(), OffsetSpec.earliest(), IsolationLevel.READ_UNCOMMITTED);
-        ListOffsetsResult local = list(leaders.keySet(), OffsetSpec.earliestLocal(), IsolationLevel.READ_UNCOMMITTED);
-        ListOffsetsResult newest = list(leaders.keySet(), OffsetSpec.maxTimestamp(), IsolationLevel.READ_UNCOMMITTED);
-        ListOffsetsResult ends = list(leaders.keySet(), OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED);
-        Map<TopicPartition, Map<Integer, Long>> sizes = sizesOn(Set.copyOf(leaders.values()));
+        Map<TopicPartition, Integer> asked = new HashMap<>(leaders);
+        asked.keySet().removeAll(skipped);
+        var starts = list(asked.keySet(), OffsetSpec.earliest(), IsolationLevel.READ_UNCOMMITTED);
+        var local = list(asked.keySet(), OffsetSpec.earliestLocal(), IsolationLevel.READ_UNCOMMITTED);
+        var newest = list(asked.keySet(), OffsetSpec.maxTimestamp(), IsolationLevel.READ_UNCOMMITTED);
+        var ends = list(asked.keySet(), OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED);
+        Map<TopicPartition, Map<Integer, Long>> sizes = sizesOn(Set.copyOf(asked.values()));
         // Ask after the end offsets, so that records written in between do not look like an open transaction.
-        ListOffsetsResult stable = list(leaders.keySet(), OffsetSpec.latest(), IsolationLevel.READ_COMMITTED);
+        var stable = list(asked.keySet(), OffsetSpec.latest(), IsolationLevel.READ_COMMITTED);
 
         Map<TopicIdPartition, PartitionLog> logs = new HashMap<>();
         topics.forEach(topic -> KafkaClients.partitions(topic).forEach(partition -> {
@@ -85,7 +110,8 @@ final class PartitionLogs {
         OffsetSpec since = OffsetSpec.forTimestamp(timestampMs);
         return answer(
                 action,
-                list(Set.of(partition), since, IsolationLevel.READ_UNCOMMITTED).partitionResult(partition));
+                Iterables.getOnlyElement(list(Set.of(partition), since, IsolationLevel.READ_UNCOMMITTED)
+                        .values()));
     }
 
     /** See {@link Brokers#replicaSizes}. */
@@ -105,7 +131,8 @@ final class PartitionLogs {
 
     private Map<TopicPartition, Map<Integer, Long>> sizesOn(Set<Integer> brokers) {
         Map<TopicPartition, Map<Integer, Long>> sizes = new HashMap<>();
-        kafka.admin().describeLogDirs(brokers).descriptions().forEach((broker, directories) -> {
+        DescribeLogDirsOptions options = new DescribeLogDirsOptions().timeoutMs(TIMEOUT_MS);
+        kafka.admin().describeLogDirs(brokers, options).descriptions().forEach((broker, directories) -> {
             for (LogDirDescription directory : answer("read the sizes of logs", directories)
                     .orElse(Map.of())
                     .values()) {
@@ -120,32 +147,40 @@ final class PartitionLogs {
         return sizes;
     }
 
-    private ListOffsetsResult list(Set<TopicPartition> partitions, OffsetSpec which, IsolationLevel isolation) {
-        Map<TopicPartition, OffsetSpec> request = new HashMap<>();
-        partitions.forEach(partition -> request.put(partition, which));
-        return kafka.admin().listOffsets(request, new ListOffsetsOptions(isolation).timeoutMs(TIMEOUT_MS));
+    private Map<TopicPartition, KafkaFuture<ListOffsetsResultInfo>> list(
+            Set<TopicPartition> partitions, OffsetSpec which, IsolationLevel isolation) {
+        ListOffsetsResult answers = kafka.admin()
+                .listOffsets(
+                        Maps.toMap(partitions, partition -> which),
+                        new ListOffsetsOptions(isolation).timeoutMs(TIMEOUT_MS));
+        return Maps.toMap(partitions, answers::partitionResult);
     }
 
-    private long offset(ListOffsetsResult answers, TopicPartition partition) {
-        return answer("list offsets", answers.partitionResult(partition))
-                .map(ListOffsetsResultInfo::offset)
-                .orElse(-1L);
+    private long offset(Map<TopicPartition, KafkaFuture<ListOffsetsResultInfo>> requests, TopicPartition partition) {
+        return listed(requests, partition).map(ListOffsetsResultInfo::offset).orElse(-1L);
     }
 
-    private long timestamp(ListOffsetsResult answers, TopicPartition partition) {
-        return answer("list offsets", answers.partitionResult(partition))
-                .map(ListOffsetsResultInfo::timestamp)
-                .orElse(-1L);
+    private long timestamp(Map<TopicPartition, KafkaFuture<ListOffsetsResultInfo>> requests, TopicPartition partition) {
+        return listed(requests, partition).map(ListOffsetsResultInfo::timestamp).orElse(-1L);
     }
 
-    private <T> Optional<T> answer(String action, KafkaFuture<T> future) {
-        try {
-            return Optional.of(kafka.get(action, future));
-        } catch (CommandException e) {
-            if (failed.add(action)) {
-                notices.warning(String.valueOf(e.getMessage()));
-            }
-            return Optional.empty();
+    /** We do not warn of a timeout, because the caller can name the partition and a likely cause. */
+    private Optional<ListOffsetsResultInfo> listed(
+            Map<TopicPartition, KafkaFuture<ListOffsetsResultInfo>> requests, TopicPartition partition) {
+        return Optional.ofNullable(requests.get(partition))
+                .filter(request -> !(kafka.failureOf(LIST, request).orElse(null) instanceof RetriableException))
+                .flatMap(request -> answer(LIST, request));
+    }
+
+    private <T> Optional<T> answer(String action, KafkaFuture<T> request) {
+        Optional<Throwable> failure = kafka.failureOf(action, request);
+        if (failure.isEmpty()) {
+            return Optional.of(kafka.get(action, request));
         }
+        if (failed.add(action)) {
+            notices.warning(
+                    String.valueOf(kafka.translate(action, failure.get()).getMessage()));
+        }
+        return Optional.empty();
     }
 }

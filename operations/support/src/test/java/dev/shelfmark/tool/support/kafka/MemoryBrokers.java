@@ -1,5 +1,8 @@
 package dev.shelfmark.tool.support.kafka;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.Maps;
+import com.google.common.collect.SetMultimap;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.SegmentRecord;
@@ -10,6 +13,7 @@ import java.io.Writer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -317,7 +321,15 @@ public final class MemoryBrokers implements Brokers {
         }
         Map<TopicIdPartition, Long> asked = new HashMap<>(localStarts);
         asked.keySet().removeIf(wanted.negate());
+        requireAnswers(
+                asked.keySet().stream().map(TopicIdPartition::topicPartition).toList(), OffsetKind.LOCAL_START);
         return asked;
+    }
+
+    @Override
+    public Set<TopicIdPartition> tieredPartitions() {
+        onTieredOffsets.run();
+        return Set.copyOf(localStarts.keySet());
     }
 
     @Override
@@ -329,6 +341,7 @@ public final class MemoryBrokers implements Brokers {
 
     @Override
     public Map<TopicPartition, Long> latestTieredOffsets(Set<TopicPartition> partitions) {
+        requireAnswers(partitions, OffsetKind.LATEST_TIERED);
         Map<TopicPartition, Long> asked = new HashMap<>();
         partitions.forEach(partition -> asked.put(partition, latestTiered.getOrDefault(partition, -1L)));
         return asked;
@@ -340,11 +353,35 @@ public final class MemoryBrokers implements Brokers {
     }
 
     @Override
-    public Map<TopicIdPartition, PartitionLog> logs(Collection<String> names) {
+    public Map<TopicIdPartition, PartitionLog> logs(Collection<String> names, Set<TopicPartition> skipped) {
         onLogs.run();
         Map<TopicIdPartition, PartitionLog> asked = new HashMap<>(logs);
         asked.keySet().removeIf(partition -> !names.contains(partition.topic()));
+        timesOut(
+                asked.values().stream()
+                        .map(PartitionLog::partition)
+                        .filter(partition -> !skipped.contains(partition))
+                        .toList(),
+                OffsetKind.START,
+                OffsetKind.LOCAL_START,
+                OffsetKind.END);
+        asked.replaceAll((id, log) -> without(
+                log,
+                skipped.contains(log.partition()) ? EnumSet.allOf(OffsetKind.class) : unanswered.get(log.partition())));
         return asked;
+    }
+
+    private static PartitionLog without(PartitionLog log, Set<OffsetKind> missing) {
+        return new PartitionLog(
+                log.partition(),
+                log.topic(),
+                log.leader(),
+                missing.contains(OffsetKind.START) ? -1 : log.start(),
+                missing.contains(OffsetKind.LOCAL_START) ? -1 : log.localStart(),
+                missing.contains(OffsetKind.END) ? -1 : log.stable(),
+                missing.contains(OffsetKind.END) ? -1 : log.end(),
+                log.bytes(),
+                log.newestMs());
     }
 
     /** How leaders answer a probe of a partition that has records only in the remote storage. */
@@ -359,17 +396,79 @@ public final class MemoryBrokers implements Brokers {
     /** The probes that have reached the remote storage. */
     public final List<ReadProbe> probes = new CopyOnWriteArrayList<>();
 
-    /** Partitions whose leader lets a request time out. */
-    public final Set<TopicPartition> unanswered = new HashSet<>();
+    /** The offsets for which a partition's leader lets a request time out. */
+    public final SetMultimap<TopicPartition, OffsetKind> unanswered = HashMultimap.create();
+
+    /** How many requests have timed out for that reason. */
+    public int timeouts;
+
+    /** Lets a partition's leader answer nothing at all. */
+    public void hang(TopicPartition partition) {
+        unanswered.putAll(partition, EnumSet.allOf(OffsetKind.class));
+    }
+
+    private boolean timesOut(Collection<TopicPartition> asked, OffsetKind... kinds) {
+        boolean timesOut =
+                asked.stream().anyMatch(partition -> !Collections.disjoint(unanswered.get(partition), List.of(kinds)));
+        timeouts += timesOut ? 1 : 0;
+        return timesOut;
+    }
+
+    private void requireAnswers(Collection<TopicPartition> asked, OffsetKind... kinds) {
+        if (timesOut(asked, kinds)) {
+            throw CommandException.kafka("no answer from a leader", null);
+        }
+    }
+
+    @Override
+    public Map<TopicPartition, OffsetAnswer> askLeaders(Set<TopicPartition> partitions, OffsetKind kind) {
+        if (kind == OffsetKind.START) {
+            onLogRanges.run();
+        }
+        timesOut(partitions, kind);
+        return Maps.toMap(partitions, partition -> answer(partition, kind));
+    }
+
+    private OffsetAnswer answer(TopicPartition partition, OffsetKind kind) {
+        if (leader == null || leaderless.contains(partition.topic())) {
+            return OffsetAnswer.unknown(-1);
+        }
+        int leads = logOf(partition).map(PartitionLog::leader).orElse(leader);
+        LogRange range = rangeOf(partition);
+        long offset = switch (kind) {
+            case START -> range.start();
+            case END -> range.end();
+            case LOCAL_START ->
+                localStarts.entrySet().stream()
+                        .filter(start -> start.getKey().topicPartition().equals(partition))
+                        .mapToLong(Map.Entry::getValue)
+                        .findAny()
+                        .orElse(0);
+            case LATEST_TIERED -> latestTiered.getOrDefault(partition, -1L);
+        };
+        return unanswered.containsEntry(partition, kind)
+                ? OffsetAnswer.unknown(leads)
+                : new OffsetAnswer(leads, true, offset, range.leaderEpoch());
+    }
+
+    private LogRange rangeOf(TopicPartition partition) {
+        return logRanges.getOrDefault(partition, new LogRange(0, 0, Long.MAX_VALUE));
+    }
+
+    private Optional<PartitionLog> logOf(TopicPartition partition) {
+        return logs.values().stream()
+                .filter(each -> each.partition().equals(partition))
+                .findAny();
+    }
 
     public boolean kafka4 = true;
 
     @Override
     public ReadProbe probe(TopicPartition partition, long sinceMs, Set<Integer> spared) {
-        PartitionLog log = logs.values().stream()
-                .filter(each -> each.partition().equals(partition))
-                .findAny()
-                .orElse(null);
+        PartitionLog log = logOf(partition).orElse(null);
+        if (timesOut(Set.of(partition), OffsetKind.LOCAL_START)) {
+            return ReadProbe.of(partition, sinceMs, -1, ReadProbe.Result.NOTHING_TO_READ);
+        }
         if (log == null || !log.hasRemoteOnlyRecords() || spared.contains(log.leader())) {
             return ReadProbe.of(partition, sinceMs, log == null ? -1 : log.leader(), ReadProbe.Result.NOTHING_TO_READ);
         }
@@ -405,6 +504,7 @@ public final class MemoryBrokers implements Brokers {
     @Override
     public Map<TopicPartition, Long> earlierEpochEnds(Map<TopicPartition, OffsetAndMetadata> expected) {
         onEpochEnds.run();
+        requireAnswers(expected.keySet(), OffsetKind.END);
         if (!expected.keySet().stream()
                 .allMatch(partition ->
                         topics.values().stream().anyMatch(topic -> topic.name().equals(partition.topic())))) {
@@ -448,13 +548,8 @@ public final class MemoryBrokers implements Brokers {
     @Override
     public Map<TopicPartition, LogRange> logRanges(Set<TopicPartition> partitions) {
         onLogRanges.run();
-        if (partitions.stream().anyMatch(unanswered::contains)) {
-            throw CommandException.kafka("no answer from a leader", null);
-        }
-        Map<TopicPartition, LogRange> asked = new HashMap<>();
-        partitions.forEach(partition ->
-                asked.put(partition, logRanges.getOrDefault(partition, new LogRange(0, 0, Long.MAX_VALUE))));
-        return asked;
+        requireAnswers(partitions, OffsetKind.START, OffsetKind.END);
+        return Maps.toMap(partitions, this::rangeOf);
     }
 
     @Override
