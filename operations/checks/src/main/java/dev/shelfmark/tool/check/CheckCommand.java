@@ -129,6 +129,8 @@ public final class CheckCommand extends ToolCommand {
         CheckSummary summary = checker.check(found);
         if (rowsAreCurrent && data != null) {
             DataFindings.check(data, session, checker.clusterId(), found);
+        } else if (data != null) {
+            found.accept(List.of(DataFindings.nothingOpened(checker.clusterId())));
         }
         found.accept(summary.omissionsAsFindings(checker.clusterId()));
         return summary;

@@ -20,6 +20,16 @@ final class DataFindings {
                 problems -> found.accept(problems.stream().map(DataFindings::of).toList()));
     }
 
+    /** Says that a cluster's segments were left out, because its rows are only a copy that may be out of date. */
+    static Finding nothingOpened(String clusterId) {
+        return Finding.of(
+                FindingCause.NOT_EXAMINED,
+                new Finding.Place(clusterId, "", "", null),
+                "no segment was opened, so this run proves nothing about the keys or the records. While Kafka's"
+                        + " metadata topic is the source of truth, run the command with --bootstrap-server, and"
+                        + " without --config and SHELFMARK_CONFIG");
+    }
+
     private static Finding of(DataCheck.Problem problem) {
         FindingCause cause = switch (problem.fault().kind()) {
             case DAMAGED_RECORDS -> FindingCause.DAMAGED_RECORDS;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.io.ByteStreams;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.check.CheckCommand;
@@ -293,6 +294,17 @@ final class ReadDataTest {
         assertThat(orders.run("check --verify-keys").exits(0).err()).contains("only opened: 2 segments");
 
         assertThat(orders.plugin.fetches).containsExactlyInAnyOrder("0.LEADER_EPOCH", "12.LEADER_EPOCH");
+    }
+
+    @Test
+    void verifyingKeysFailsWhileTheRowsAreOnlyAnImportedCopy() {
+        orders.shell.registered(ClusterState.IMPORTING);
+
+        Shell.Result result = orders.run("check --verify-keys --output json").exits(1);
+
+        assertThat(orders.plugin.fetches).isEmpty();
+        assertThat(result.values("kind")).containsOnly("NOT_EXAMINED");
+        assertThat(result.values("detail")).anyMatch(detail -> detail.startsWith("no segment was opened"));
     }
 
     @Test
