@@ -10,11 +10,16 @@ import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigTransformer;
+import org.apache.kafka.common.config.provider.EnvVarConfigProvider;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
@@ -24,22 +29,91 @@ import org.jspecify.annotations.Nullable;
  *
  * @param settings the file's settings, whose placeholders are not resolved yet
  * @param change null for a properties file
+ * @param distrust who else can change the file, or a file in one of its placeholders; null if nobody can. The
+ *     placeholders of a distrusted file are never resolved
  */
 record BrokerFile(
-        Path path, Map<String, String> settings, @Nullable ManifestChange change) {
+        Path path,
+        Map<String, String> settings,
+        @Nullable ManifestChange change,
+        @Nullable String distrust) {
 
-    static BrokerFile read(Path path) {
-        return new BrokerFile(path, Utils.propsToStringMap(ConfigFile.properties(path)), null);
+    /** Where systemd puts a service's credentials, and only while that service runs. */
+    static final String SERVICE_CREDENTIALS = "/run/credentials/";
+
+    private static final String PROVIDERS = AbstractConfig.CONFIG_PROVIDERS_CONFIG;
+
+    /** A placeholder such as {@code ${file:/etc/kafka/secrets:password}}, whose path may be empty. */
+    private record Placeholder(String provider, String path, String key) {
+
+        /** Returns the file that one of Kafka's providers would read. That for directories takes the key as its name. */
+        Optional<Path> file() {
+            return Optional.of(path)
+                    .filter(name -> !name.isEmpty())
+                    .map(name -> Files.isDirectory(Path.of(name)) ? Path.of(name, key) : Path.of(name));
+        }
+    }
+
+    static BrokerFile read(Path path, TrustedFiles trusted) {
+        Optional<String> ofFile = trusted.objectionTo(path);
+        Map<String, String> settings = properties(path);
+        Optional<String> distrust = ofFile.or(() -> placeholders(settings, settings.values())
+                .flatMap(placeholder -> placeholder.file().flatMap(trusted::objectionTo).stream())
+                .findFirst());
+        return new BrokerFile(path, settings, null, distrust.orElse(null));
+    }
+
+    private static Map<String, String> properties(Path path) {
+        return Utils.propsToStringMap(ConfigFile.properties(path));
     }
 
     static BrokerFile ofResource(Manifests file, KafkaResource running) {
         ManifestChange change = new ManifestChange(file, running);
-        return new BrokerFile(file.path(), change.settings(), change);
+        return new BrokerFile(file.path(), change.settings(), change, null);
+    }
+
+    /** Returns the placeholders in some values, apart from those whose provider the file does not declare. */
+    private static Stream<Placeholder> placeholders(Map<String, String> settings, Collection<String> values) {
+        List<String> declared =
+                List.of(settings.getOrDefault(PROVIDERS, "").trim().split("\\s*,\\s*", -1));
+        return values.stream()
+                .flatMap(value ->
+                        ConfigTransformer.DEFAULT_PATTERN.matcher(value).results())
+                .map(found ->
+                        new Placeholder(found.group(1), Objects.requireNonNullElse(found.group(3), ""), found.group(4)))
+                .filter(placeholder -> declared.contains(placeholder.provider()));
+    }
+
+    /** Says why this command cannot tell what some of the file's values will be on the broker. */
+    Optional<String> whyUnknown(Collection<String> values) {
+        if (change != null) {
+            return Optional.empty();
+        }
+        return placeholders(settings, values)
+                .flatMap(placeholder -> Optional.ofNullable(distrust).or(() -> onlyInService(placeholder)).stream())
+                .findFirst();
+    }
+
+    private Optional<String> onlyInService(Placeholder placeholder) {
+        String provider = settings.getOrDefault(PROVIDERS + "." + placeholder.provider() + ".class", "");
+        if (provider.trim().equals(EnvVarConfigProvider.class.getName())) {
+            return Optional.of(
+                    "this command cannot see the variable " + placeholder.key() + " of the broker's service");
+        }
+        return Optional.of(placeholder.path())
+                .filter(name -> name.startsWith(SERVICE_CREDENTIALS))
+                .map(name -> "only the broker's service has " + name);
+    }
+
+    private Map<String, String> resolve(Map<String, String> wanted) {
+        return distrust == null ? new ConfigFile(path.toString(), settings).resolve(wanted) : wanted;
     }
 
     /** Returns a setting with its placeholders resolved, or an empty string if it is not set. */
     String get(String key) {
-        return new ConfigFile(path.toString(), settings).resolve(key, settings.getOrDefault(key, ""));
+        return resolve(Map.of(key, settings.getOrDefault(key, "")))
+                .getOrDefault(key, "")
+                .trim();
     }
 
     /** Returns the prefix of the settings that the broker passes to the plugin. */
@@ -58,13 +132,17 @@ record BrokerFile(
 
     /** Returns the settings as the plugin gets them, except for the settings of Kafka's own manager. */
     Map<String, String> forPlugin(String clusterId) {
-        Map<String, String> given = new TreeMap<>(new ConfigFile(path.toString(), settings).resolve(ownSettings()));
+        Map<String, String> given = new TreeMap<>(resolve(ownSettings()));
+        // Kafka's parser would start any providers that are declared behind the prefix. The plugin rejects their
+        // classes as unknown settings anyway.
+        given.remove(PROVIDERS);
         given.put("cluster.id", clusterId);
         given.put("node.id", Integer.toString(brokerId().orElse(0)));
         return given;
     }
 
-    private Map<String, String> ownSettings() {
+    /** Returns the part of {@link #prefixed} that is meant for the plugin itself. */
+    Map<String, String> ownSettings() {
         Map<String, String> own = new TreeMap<>(prefixed());
         // The plugin does not validate the settings of Kafka's own manager, and their placeholders may refer to secrets
         // that exist only on the broker.
@@ -74,6 +152,10 @@ record BrokerFile(
 
     /** Returns the broker's id; empty if the file has no numeric id, for example because it is a template. */
     Optional<Integer> brokerId() {
+        return brokerId(settings);
+    }
+
+    private static Optional<Integer> brokerId(Map<String, String> settings) {
         return Stream.of("node.id", "broker.id")
                 .map(key -> settings.getOrDefault(key, "").trim())
                 .filter(id -> id.matches("\\d{1,9}"))
@@ -110,7 +192,7 @@ record BrokerFile(
      * identical paths, so we cannot tell from the path alone.
      */
     private boolean isOfAnotherBroker(Path meta) {
-        Optional<Integer> local = Files.isReadable(meta) ? read(meta).brokerId() : Optional.empty();
+        Optional<Integer> local = Files.isReadable(meta) ? brokerId(properties(meta)) : Optional.empty();
         return local.isPresent() && brokerId().isPresent() && !local.equals(brokerId());
     }
 
@@ -134,6 +216,7 @@ record BrokerFile(
         return settings.values().stream()
                 .flatMap(value -> Stream.of(value.split("[=&:]")))
                 .flatMap(BrokerFile::absolutePath)
+                .filter(named -> !named.startsWith(SERVICE_CREDENTIALS))
                 .distinct()
                 .sorted()
                 .toList();

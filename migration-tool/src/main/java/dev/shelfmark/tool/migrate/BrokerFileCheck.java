@@ -67,6 +67,11 @@ final class BrokerFileCheck {
      */
     static List<Obstacle> check(Migration run, BrokerFile file, boolean withLogin) {
         BrokerFileCheck check = new BrokerFileCheck(run, file);
+        Optional<String> unknown = file.whyUnknown(check.kafkasSettings());
+        if (unknown.isPresent()) {
+            check.leaveLoginToKafkasUser("the settings and the broker's login were", unknown.get());
+            return check.found;
+        }
         check.checkKafkasSettings();
         check.checkPrefixes();
         ClusterLayout layout = run.readLayout();
@@ -81,18 +86,69 @@ final class BrokerFileCheck {
         return check.found;
     }
 
+    /** Returns the values of Kafka's own settings on which the checks rely. */
+    private List<String> kafkasSettings() {
+        return file.settings().entrySet().stream()
+                .filter(setting -> setting.getKey().startsWith("remote.log.metadata.manager.")
+                        || setting.getKey().equals(TIERING)
+                        || setting.getKey().endsWith(PARTITIONS_SETTING))
+                .map(Map.Entry::getValue)
+                .toList();
+    }
+
     private void checkPlugin(boolean withLogin) {
-        if (!requireOwnAccess(file.loginFiles())) {
+        if (file.distrust() == null && !requireOwnAccess(file.loginFiles())) {
             return;
         }
         access.ofLogDirectory().ifPresent(found::add);
-        file.namedFiles().forEach(named -> access.ofBroker(List.of(named)).ifPresent(found::add));
+        List<Obstacle> closed = file.namedFiles().stream()
+                .flatMap(named -> access.ofBroker(List.of(named)).stream())
+                .toList();
+        found.addAll(closed);
+        Optional<String> unknown = file.whyUnknown(file.ownSettings().values());
+        if (unknown.isPresent()) {
+            run.context.providers().stream()
+                    .filter(store -> store.name().equals(file.prefixed().get(RlmmConfig.STORE)))
+                    .forEach(this::checkClassPath);
+            leaveLoginToKafkasUser("the plugin's settings and the broker's login were", unknown.get());
+            return;
+        }
         validate().ifPresent(config -> {
             checkClassPath(config.provider());
-            if (withLogin) {
+            Optional<String> untestable = whyLoginIsNotTestable(config);
+            if (untestable.isPresent()) {
+                leaveLoginToKafkasUser("the broker's login was", untestable.get());
+            } else if (withLogin && closed.stream().noneMatch(Obstacle::blocks)) {
                 checkLogin(config);
+            } else {
+                notTried(
+                        "the broker's login was not tested yet",
+                        "The migration tests it once the roles exist and any errors are corrected");
             }
         });
+    }
+
+    private Optional<String> whyLoginIsNotTestable(RlmmConfig config) {
+        if (file.change() != null) {
+            // The pod has the brokers' user and volumes, and the resource is the operator's own file.
+            return Optional.empty();
+        }
+        return Optional.ofNullable(file.distrust())
+                .or(() -> LoginSources.whyNotTestable(config.storeValues(), TrustedFiles.of(run.context)));
+    }
+
+    /**
+     * Advises a test that has only the broker's own access. The command always names the user {@code kafka}, because
+     * the file could make us take root for the broker's user, by naming a log directory that belongs to root.
+     */
+    private void leaveLoginToKafkasUser(String subject, String why) {
+        String path = file.path().toAbsolutePath().toString();
+        notTried(
+                subject + " not tested, because " + why,
+                "Before you restart the broker, test the login on its machine as the user who runs Kafka, with any"
+                        + " variables and credentials that the service provides. The command must list your cluster"
+                        + " exactly as your own 'shelfmark state' does: sudo -u kafka shelfmark state"
+                        + " --config " + (path.matches("[\\w./-]+") ? path : "'" + path.replace("'", "'\\''") + "'"));
     }
 
     /** Reports a path that this command cannot read and returns false, because further tests would blame the broker. */

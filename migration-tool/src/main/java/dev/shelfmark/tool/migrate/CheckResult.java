@@ -23,9 +23,11 @@ final class CheckResult {
         }
         out.flush();
         long errors = obstacles.stream().filter(Obstacle::blocks).count();
+        boolean isPartial = obstacles.stream().anyMatch(obstacle -> obstacle.kind() == Obstacle.Kind.NOT_TRIED);
         run.progress.line(
                 "cluster " + run.clusterId + ": " + (errors == 0 ? "no obstacles" : Formats.count(errors, "obstacle"))
-                        + ", " + Formats.count(obstacles.size() - errors, "warning") + ". Nothing was changed");
+                        + ", " + Formats.count(obstacles.size() - errors, "warning")
+                        + (isPartial ? ". Not everything could be tested" : "") + ". Nothing was changed");
         return errors == 0 ? ExitCode.OK.code() : ExitCode.REFUSED.code();
     }
 }

@@ -30,9 +30,13 @@ final class FileAccessCheck {
     private final Optional<UnixUser> kafka;
 
     FileAccessCheck(BrokerFile file, String ownUser) {
+        this(file, ownUser, file.localLogDirectory().flatMap(UnixUser::of));
+    }
+
+    FileAccessCheck(BrokerFile file, String ownUser, Optional<UnixUser> kafka) {
         this.file = file;
         this.ownUser = ownUser;
-        this.kafka = file.localLogDirectory().flatMap(UnixUser::of);
+        this.kafka = kafka;
     }
 
     /** Returns an error if this command cannot read one of the paths, and therefore cannot test the settings. */

@@ -12,6 +12,7 @@ import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.tool.migrate.shared.Obstacles;
 import dev.shelfmark.tool.migrate.strimzi.KafkaResource;
 import dev.shelfmark.tool.migrate.strimzi.Manifests;
+import dev.shelfmark.tool.storage.bucket.BucketOptions;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.cluster.CutoverMarker;
@@ -70,7 +71,9 @@ public final class MigrateCommand extends ToolCommand {
             arity = "1..*",
             description = "The new server.properties of one or more brokers, so that their settings, class paths"
                     + " and database logins can be tested before any restart. On a broker's machine, the"
-                    + " command also tests whether Kafka's user can read the files that the settings refer to.")
+                    + " command also tests whether Kafka's user can read the files that the settings refer to."
+                    + " If anybody but root and you can change a file, its login is not tested, and you get a"
+                    + " command that tests it as Kafka's user.")
     private List<Path> brokerConfigs = new ArrayList<>();
 
     @Option(
@@ -115,7 +118,23 @@ public final class MigrateCommand extends ToolCommand {
             if (run.state.record().state() == ClusterState.IMPORTING) {
                 requireUsable(run, brokerFiles);
             }
-            migrate(run, new Cutover(run, skipped, positionsToSkip, () -> BucketComparison.ofFile(command, context())));
+            migrate(run, new Cutover(run, skipped, positionsToSkip, this::openBucket));
+        }
+    }
+
+    private @Nullable BucketComparison openBucket() {
+        return BucketOptions.inFile(command)
+                .map(bucket -> new BucketComparison(bucket.checkingBrokersFile(this::requireTrusted), context()))
+                .orElse(null);
+    }
+
+    /** A broker's file that describes the bucket decides where the operator's credentials for the bucket are sent. */
+    private void requireTrusted(Path brokersFile) {
+        String distrust =
+                BrokerFile.read(brokersFile, TrustedFiles.of(context())).distrust();
+        if (distrust != null) {
+            throw CommandException.usage("the bucket's settings in " + brokersFile + " were not used, because "
+                    + distrust + ". Set 'bucket' to the bucket's address instead (docs/reference/bucket.md)");
         }
     }
 
@@ -125,7 +144,7 @@ public final class MigrateCommand extends ToolCommand {
 
     private BrokerFile readBrokerFile(Migration run, Path path) {
         if (options.strimzi == null) {
-            return BrokerFile.read(path);
+            return BrokerFile.read(path, TrustedFiles.of(context()));
         }
         Manifests file = Manifests.read(path);
         return BrokerFile.ofResource(

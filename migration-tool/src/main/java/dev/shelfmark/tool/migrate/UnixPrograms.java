@@ -11,7 +11,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** Asks {@code id} and {@code ls} for the two facts about permissions that Java has no API for. */
+/**
+ * Asks {@code id} and {@code ls} for the two facts about permissions that Java has no API for. A name may come from a
+ * file that we distrust, so it follows {@code --} and never meets a shell. The answers only decide whether the broker
+ * can read a file, and play no part in {@link TrustedFiles}.
+ */
 final class UnixPrograms {
 
     /** {@code id} may have to ask a directory server. */

@@ -367,6 +367,25 @@ final class UntidyHistoryTest extends TieredCluster {
     }
 
     @Test
+    void aBrokersFileNamesTheBucketOnlyIfNobodyElseCanChangeIt() throws IOException {
+        upload(segment(0, 99));
+        upload(tier(100, 199));
+        leaderHas(7, 200, 199, configure());
+        Path file = Files.writeString(directory.resolve("broker.properties"), """
+                remote.log.storage.manager.class.name=io.aiven.kafka.tieredstorage.RemoteStorageManager
+                rsm.config.storage.backend.class=io.aiven.kafka.tieredstorage.storage.filesystem.FileSystemStorage
+                rsm.config.storage.root=%s
+                rsm.config.key.prefix=prod/
+                """.formatted(bucket));
+        shell.configure("bucket=" + TrustedFilesTest.chmod(file, "644"));
+        assertThat(migrate(" --import-only").exits(1).err()).contains("orders-7 are in the bucket");
+
+        TrustedFilesTest.chmod(file, "664");
+        assertThat(migrate(" --import-only").exits(1).err())
+                .contains("perhaps in the bucket", "users other than its owner can change " + file.toRealPath());
+    }
+
+    @Test
     void theAdvisedCommandsRecoverSegmentsThatTheTopicHasForgotten() throws IOException {
         SegmentRecord forgotten = upload(segment(0, 99));
         upload(tier(100, 199));

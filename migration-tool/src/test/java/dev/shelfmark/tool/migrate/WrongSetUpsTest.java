@@ -198,6 +198,26 @@ final class WrongSetUpsTest {
     }
 
     @Test
+    void theAdvisedCommandTestsALoginThatTheMigrationLeavesAlone() throws IOException {
+        SetUp setUp = new SetUp();
+        Path file = TrustedFilesTest.chmod(setUp.brokerFile(), "664");
+        String advised = setUp.migrate("--dry-run --broker-config " + file)
+                .exits(0)
+                .out()
+                .replaceFirst("(?s).*\n +sudo -u kafka shelfmark ([^\n]*).*", "$1");
+        Result own = setUp.shell.run("state --config " + directory.resolve("owner.properties"));
+        Files.delete(directory.resolve("owner.properties"));
+
+        assertThat(setUp.shell.run(advised).exits(0).out())
+                .contains(Shell.CLUSTER)
+                .isEqualTo(own.out());
+
+        setUp.broker.put(PASSWORD_FILE, directory + "/wrong.password");
+        setUp.brokerFile();
+        assertThat(setUp.shell.run(advised).exits(3).err()).contains("password authentication failed");
+    }
+
+    @Test
     void awayFromTheBrokerAMissingFileIsOnlyAWarning() throws IOException {
         SetUp setUp = new SetUp();
         setUp.broker.putAll(
@@ -405,7 +425,7 @@ final class WrongSetUpsTest {
         }
 
         Path brokerFile() throws IOException {
-            return write("server.properties", broker);
+            return TrustedFilesTest.chmod(write("server.properties", broker), "644");
         }
 
         String check(int exitCode) throws IOException {

@@ -283,7 +283,7 @@ public final class Shell {
         return new Result(exit, out.toString(), err.toString(), terminal.toString());
     }
 
-    private ToolContext context() {
+    public ToolContext context() {
         return new ToolContext(
                 providers,
                 connection -> {

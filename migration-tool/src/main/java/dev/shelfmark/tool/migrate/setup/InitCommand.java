@@ -48,9 +48,8 @@ import picocli.CommandLine.Option;
             "Example: in an empty database, with an administrator's login",
             "  SHELFMARK_PASSWORD=... shelfmark init --user admin --create-roles passwords",
             "",
-            "Example: with a broker's file and the schema owner's login",
-            "  SHELFMARK_PASSWORD=... shelfmark init --config server.properties \\",
-            "      --user shelfmark_owner --bootstrap-server broker:9092",
+            "Example: if the roles exist, with the schema owner's login in a file",
+            "  shelfmark init --config owner.properties --bootstrap-server broker:9092",
             "",
             "Example: before the first broker has started",
             "  shelfmark init --no-broker-check --cluster MkU3OEVBNTcwNTJENDM2Qg"

@@ -7,7 +7,8 @@ import dev.shelfmark.tool.support.failure.CommandException;
  * A problem that prevents a migration or a rollback, or that the operator should know about beforehand.
  *
  * @param problem the facts, without a full stop
- * @param cure what the operator should do, as sentences without the final full stop
+ * @param cure what the operator should do, as sentences without the final full stop. For {@code NOT_TRIED}, they
+ *     may end with a colon and a {@code sudo} command
  */
 public record Obstacle(Kind kind, Severity severity, String problem, String cure) {
 

@@ -2,6 +2,7 @@ package dev.shelfmark.tool.migrate.shared;
 
 import dev.shelfmark.tool.support.console.Column;
 import dev.shelfmark.tool.support.console.Column.Form;
+import dev.shelfmark.tool.support.console.EscapingWriter;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import java.io.PrintWriter;
@@ -23,7 +24,23 @@ public final class Obstacles {
     /** Prints obstacles as text, errors first. */
     public static void print(List<Obstacle> obstacles, PrintWriter out) {
         for (Obstacle obstacle : errorsFirst(obstacles)) {
-            Formats.wrap(out, obstacle.blocks() ? "error    " : "warning  ", 9, " ", obstacle.text() + ".");
+            String label = obstacle.blocks() ? "error    " : "warning  ";
+            // Other kinds may quote a broker, whose text must not look like a command of ours.
+            int colon =
+                    obstacle.kind() == Obstacle.Kind.NOT_TRIED ? obstacle.cure().indexOf(": sudo ") : -1;
+            if (colon < 0) {
+                Formats.wrap(out, label, 9, " ", obstacle.text() + ".");
+            } else {
+                // A command is meant to be copied, so it is not wrapped.
+                Formats.wrap(
+                        out,
+                        label,
+                        9,
+                        " ",
+                        obstacle.problem() + ". " + obstacle.cure().substring(0, colon + 1));
+                out.println(
+                        " ".repeat(11) + EscapingWriter.oneLine(obstacle.cure().substring(colon + 2)));
+            }
         }
     }
 

@@ -44,9 +44,9 @@ import picocli.CommandLine.Option;
         },
         footer = {
             "",
-            "Example:",
-            "  shelfmark dump --broker-config server.properties --topic orders \\",
-            "      --partition 7 --from-offset 84213 --to-offset 84300"
+            "Example: as Kafka's user, with the broker's login and storage plugin",
+            "  sudo -u kafka shelfmark dump --config /etc/kafka/server.properties \\",
+            "      --topic orders --partition 7 --from-offset 84213 --to-offset 84300"
         })
 public final class DumpCommand extends InspectCommand {
 

@@ -53,8 +53,9 @@ import picocli.CommandLine.Option;
         },
         footer = {
             "",
-            "Example:",
-            "  shelfmark restore topic --broker-config server.properties --topic orders \\",
+            "Example: with a copy of a broker's file that you have reviewed",
+            "  shelfmark restore topic --config auditor.properties \\",
+            "      --broker-config reviewed.properties --topic orders \\",
             "      --to orders-restored --yes"
         })
 public final class RestoreTopicCommand extends InspectCommand {

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -118,6 +119,13 @@ public final class BucketOptions {
     private Path workDirectory = SpillFile.DEFAULT_DIRECTORY;
 
     private boolean usesFile = true;
+    private Consumer<Path> brokersFileCheck = file -> {};
+
+    /** Lets a check refuse a broker's file that is given as the bucket, by throwing before the file is read. */
+    public BucketOptions checkingBrokersFile(Consumer<Path> check) {
+        brokersFileCheck = check;
+        return this;
+    }
 
     /** Ignores the configuration file's bucket, so that only a bucket on the command line counts. */
     public void ignoreFile() {
@@ -186,6 +194,7 @@ public final class BucketOptions {
             throw CommandException.usage("--bucket is missing: give s3://NAME, or the path of a directory");
         }
         if (isBrokersFile(named)) {
+            brokersFileCheck.accept(Path.of(named));
             AivenSettings plugin = pluginSettings(Path.of(named), described, chosen);
             String exactPrefix = plugin.prefix();
             Set<AivenCustomMetadata> fields = plugin.customMetadata();

@@ -27,7 +27,8 @@ public final class PluginOptions {
             names = "--broker-config",
             paramLabel = "FILE",
             description = "A broker's server.properties, which is used to load the storage plugin for reading"
-                    + " records. In the file: broker.config. The default is the broker's file given as"
+                    + " records. The plugin's code runs as your user. In the file: broker.config. The default is the"
+                    + " broker's file given as"
                     + " --bucket, 'bucket' or --config.")
     private @Nullable Path brokerConfig;
 
