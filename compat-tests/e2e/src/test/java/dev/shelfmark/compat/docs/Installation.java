@@ -127,7 +127,7 @@ final class Installation implements AutoCloseable {
         String here = commands.replaceAll("db\\.example\\.com(:5432)?", address)
                 .replace("new.example.com/kafka", address + "/moved")
                 .replaceAll("sudo |-o kafka |/etc/kafka/", "")
-                .replaceAll(" (?=/opt/|/usr/bin/|/etc/ssl/)", " ~/machine");
+                .replaceAll(" (?=/opt/|/usr/bin/|/etc/shelfmark/)", " ~/machine");
         // Without a terminal, psql reads a new password from its input.
         ProcessBuilder builder = new ProcessBuilder(
                         "setsid", "-w", "sh", "-c", "umask 027; yes \"$0\" 2> /dev/null | bash -ec \"$1\"", typed, here)

@@ -91,7 +91,7 @@ final class InstallationTest {
             // Like the real archives, these have no entries for some directories, which tar then creates with the
             // umask.
             installation.shell("""
-                    (umask 022; mkdir -p machine/{opt,usr/bin,etc/ssl/certs} top/{bin,distribution/observability})
+                    (umask 022; mkdir -p machine/{opt,usr/bin,etc} top/{bin,distribution/observability})
                     files='top/bin/shelfmark top/distribution/observability/jmx-exporter.yml'
                     touch $files db-ca.pem jmx_prometheus_javaagent-1.jar
                     for name in 1 jdbc-1 dynamodb-1; do tar czf shelfmark-$name.tar.gz $files; done
