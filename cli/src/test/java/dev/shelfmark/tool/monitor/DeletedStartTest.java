@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -167,11 +168,11 @@ final class DeletedStartTest extends WatchedTopic {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {2, 3})
-    void aLeaderThatMissesARequestIsStillReported(int missedRequest) {
+    @CsvSource({"2, 3", "3, 3", "2, -1"})
+    void aLeaderThatMissesARequestIsStillReported(int missedRequest, int leader) {
         deleteTwoOfTenSegments();
         PartitionLog log = Objects.requireNonNull(shell.brokers.logs.get(partition.id));
-        PartitionLog silent = new PartitionLog(log.partition(), log.topic(), log.leader(), -1, -1, -1, -1, -1, -1);
+        PartitionLog silent = new PartitionLog(log.partition(), log.topic(), leader, -1, -1, -1, -1, -1, -1);
         AtomicInteger requests = new AtomicInteger();
         shell.brokers.onLogs =
                 () -> shell.brokers.logs.put(partition.id, requests.incrementAndGet() == missedRequest ? silent : log);

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -66,7 +67,7 @@ final class SilentLeadersTest extends WatchedTopic {
     }
 
     @ParameterizedTest
-    @CsvSource({"START, It may hang", "END, min.insync.replicas"})
+    @CsvSource({"START, It may be hanging", "END, min.insync.replicas"})
     void theLikelyCauseDependsOnTheMissingOffset(OffsetKind missing, String cause) {
         withhold(missing);
 
@@ -116,30 +117,42 @@ final class SilentLeadersTest extends WatchedTopic {
         assertThat(kindsOf(Manager.SHELFMARK, withBucket("check"))).containsExactly("NOT_EXAMINED");
     }
 
-    /** A check asks again before it reports a gap, and for each probe. The leader hangs from the given request on. */
+    /** When a leader begins to hang. The last two steps of a check ask about one partition at a time. */
+    enum Moment {
+        BEFORE_THE_CHECK,
+        WHILE_GAPS_ARE_CONFIRMED,
+        DURING_THE_PROBES
+    }
+
     @ParameterizedTest
-    @CsvSource({"0, true", "2, true", "2, false"})
-    void theWaitsDoNotGrowWithTheSilentPartitions(int hangsFrom, boolean withGaps) {
+    @EnumSource
+    void theWaitsDoNotGrowWithTheSilentPartitions(Moment moment) {
         List<Partition> many = IntStream.range(0, 20)
                 .mapToObj(number -> new Partition("topic" + number, 0, 4))
                 .toList();
-        many.forEach(withGaps ? SilentLeadersTest::makeGap : each -> each.tier(1));
+        many.forEach(moment == Moment.DURING_THE_PROBES ? each -> each.tier(1) : SilentLeadersTest::makeGap);
         Runnable hang = () -> many.forEach(each -> shell.brokers.hang(each.id.topicPartition()));
         AtomicInteger requests = new AtomicInteger();
-        shell.brokers.onLogRanges = () -> {
-            if (requests.incrementAndGet() == hangsFrom) {
-                hang.run();
-            }
-        };
-        if (hangsFrom == 0) {
-            hang.run();
+        switch (moment) {
+            case BEFORE_THE_CHECK -> hang.run();
+            case WHILE_GAPS_ARE_CONFIRMED ->
+                shell.brokers.onLogRanges = () -> {
+                    if (requests.incrementAndGet() == 2) {
+                        hang.run();
+                    }
+                };
+            case DURING_THE_PROBES ->
+                shell.brokers.probeResults = probed -> {
+                    hang.run();
+                    return ReadProbe.Result.READ;
+                };
         }
 
         assertThat(once(Manager.KAFKA, "check --output json").exits(1).values("detail"))
                 .singleElement()
                 .asString()
                 .contains("and 10 more, because broker 4 does not answer");
-        assertThat(shell.brokers.timeouts).isBetween(1, 2);
+        assertThat(shell.brokers.timeouts).isBetween(1, 3);
     }
 
     @Test
@@ -172,6 +185,23 @@ final class SilentLeadersTest extends WatchedTopic {
         rounds(1);
 
         assertThat(findings()).containsExactly("STALLED_UPLOAD orders");
+    }
+
+    @Test
+    void aFullCheckThatHasMissedAPartitionIsRepeatedAfterTheOutage() {
+        AuditFixture payments = AuditFixture.of(shell.store(), "payments", 0);
+        upload(payments, silent.segments.get(2));
+        withhold(OffsetKind.END);
+        watch(Manager.SHELFMARK, withBucket(""));
+        Optional<Double> firstFullCheck = gauge("monitor_last_success_timestamp_seconds", "full");
+        rounds(3);
+        assertThat(findings()).containsExactly("NOT_EXAMINED");
+        assertThat(gauge("monitor_last_success_timestamp_seconds", "full")).isEqualTo(firstFullCheck);
+
+        shell.brokers.unanswered.clear();
+        rounds(1);
+
+        assertThat(findings()).containsExactly("MISSING_OBJECT payments");
     }
 
     /** Such a leader also withholds the records beyond its high watermark, which is no fault of the bucket. */
@@ -220,6 +250,20 @@ final class SilentLeadersTest extends WatchedTopic {
 
         assertThat(assessment.values("kind")).contains("MISSING_OFFSETS", "PARTITION_WITHOUT_LEADER", "GAP");
         assertThat(assessment.out()).contains("segments are missing in " + LEFT_OUT, "did not examine " + LEFT_OUT);
+    }
+
+    @Test
+    void anAssessmentSurvivesALeaderThatFallsSilentDuringItsSearchForGaps() {
+        makeGap(partition);
+        AtomicInteger requests = new AtomicInteger();
+        shell.brokers.onTieredOffsets = () -> {
+            if (requests.incrementAndGet() == 2) {
+                shell.brokers.hang(silent.id.topicPartition());
+            }
+        };
+
+        assertThat(once(Manager.KAFKA, "assess --output json").exits(1).values("kind"))
+                .contains("MISSING_OFFSETS", "PARTITION_WITHOUT_LEADER");
     }
 
     @ParameterizedTest

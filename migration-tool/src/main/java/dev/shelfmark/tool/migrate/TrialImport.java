@@ -32,9 +32,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadata;
 import org.jspecify.annotations.Nullable;
 
@@ -303,22 +305,46 @@ public final class TrialImport implements AutoCloseable {
     public List<Obstacle> missingOffsets() {
         Set<TopicIdPartition> leaderless = run.kafka.leaderlessTieredPartitions();
         TolerantLeaders leaders = new TolerantLeaders(run.kafka);
-        Set<TopicIdPartition> led =
-                leaders.tieredOffsets(id -> !leaderless.contains(id)).keySet();
-        leaders.logRanges(led.stream().map(TopicIdPartition::topicPartition).collect(Collectors.toSet()));
+        Predicate<TopicIdPartition> answers =
+                id -> !leaderless.contains(id) && !leaders.isUnanswered(id.topicPartition());
+        askForAllOffsets(leaders, answers);
+        List<Coverage.Gap> gaps = findGaps(leaders, answers);
+
+        // A topic that has been deleted meanwhile gives no answers either.
+        Set<TopicPartition> existing = namesOf(run.kafka.tieredPartitions());
         List<Obstacle> obstacles = new ArrayList<>();
-        for (String why : leaders.explain(all -> true)) {
+        for (String why : leaders.explain(existing::contains)) {
             obstacles.add(Obstacle.error(
                     Obstacle.Kind.PARTITION_WITHOUT_LEADER,
                     "it is unknown whether segments are missing in " + why,
                     "A migration needs an answer for every tiered partition"));
         }
-        List<Coverage.Gap> gaps = MissingOffsets.find(
-                run, this::catchUp, id -> led.contains(id) && !leaders.isUnanswered(id.topicPartition()));
         if (!gaps.isEmpty()) {
             obstacles.add(obstacleOf(gaps));
         }
         return obstacles;
+    }
+
+    /** The search asks strictly, so if another leader falls silent meanwhile, we search again without its partitions. */
+    private List<Coverage.Gap> findGaps(TolerantLeaders leaders, Predicate<TopicIdPartition> answers) {
+        try {
+            return MissingOffsets.find(run, this::catchUp, answers);
+        } catch (CommandException e) {
+            Set<TopicPartition> before = leaders.unanswered();
+            askForAllOffsets(leaders, answers);
+            if (leaders.unanswered().equals(before)) {
+                throw e;
+            }
+            return findGaps(leaders, answers);
+        }
+    }
+
+    private static void askForAllOffsets(TolerantLeaders leaders, Predicate<TopicIdPartition> wanted) {
+        leaders.logRanges(namesOf(leaders.tieredOffsets(wanted).keySet()));
+    }
+
+    private static Set<TopicPartition> namesOf(Set<TopicIdPartition> partitions) {
+        return partitions.stream().map(TopicIdPartition::topicPartition).collect(Collectors.toSet());
     }
 
     private static Obstacle obstacleOf(List<Coverage.Gap> gaps) {

@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.common.TopicPartition;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -56,13 +58,16 @@ final class SilentLeadersBrokerTest {
             TieredTopic damaged = tier(cluster, TopicSpec.named("damaged", 2));
             TieredTopic stuck = tier(cluster, TopicSpec.named("stuck", 1, 2).with("min.insync.replicas", "2"));
             stuck.awaitInSync(0, Set.of(1, 2));
+            Map<TopicPartition, RecordsToDelete> firstRecords =
+                    Map.of(stuck.partition(0), RecordsToDelete.beforeOffset(5));
+            Kafka.answer(cluster.admin().deleteRecords(firstRecords).all(), "deleting records");
             try (Ledger ledger = new Ledger(stuck, 0)) {
                 ledger.write(10);
                 cluster.broker(1).kill();
             }
             stuck.awaitLeader(0, leader -> leader.id() == 2);
             deleteObjects(damaged);
-            String cause = "stuck-0, because broker 2 does not tell where the log ends";
+            String cause = "stuck-0, because broker 2 does not report where the log ends";
 
             assertCheckGoesOn(cause);
             assertThat(run("topics").exits(0).output()).contains("damaged", "stuck");
@@ -71,7 +76,7 @@ final class SilentLeadersBrokerTest {
                             .exits(1)
                             .output())
                     .contains(cause);
-            assertThat(run("dump --topic stuck --to-offset 0 --encoding base64 --broker-config " + brokerFile(cluster))
+            assertThat(run("dump --topic stuck --to-offset 5 --encoding base64 --broker-config " + brokerFile(cluster))
                             .exits(0)
                             .output())
                     .contains("printed 1 record");
@@ -169,11 +174,11 @@ final class SilentLeadersBrokerTest {
     private void assertBackupSaysWhatItLacks(String cause) throws IOException {
         Path file = directory.resolve("backup.json");
         assertThat(run("backup-settings --file " + file).exits(0).output())
-                .contains("the backup lacks the offsets of " + cause, "partitions without offsets: 1");
+                .contains("the backup lacks offsets of " + cause, "partitions with unknown offsets: 1");
         assertThat(JSON.readTree(file.toFile()).path("topics"))
-                .map(topic -> text(topic, "name") + " ends at "
-                        + topic.path("partitions").path(0).path("end"))
-                .containsExactlyInAnyOrder("damaged ends at 200", "stuck ends at -1");
+                .map(topic ->
+                        text(topic, "name") + " " + topic.path("partitions").path(0))
+                .containsExactlyInAnyOrder("damaged {\"start\":0,\"end\":200}", "stuck {\"start\":5,\"end\":-1}");
     }
 
     private static void awaitLog(RunningMonitor monitor, String... texts) {

@@ -20,6 +20,7 @@ final class TopicSizes {
     private long localBytes;
     private long waitingBytes;
     private int unknownLocalSizes;
+    private boolean mayIncludeExpired;
 
     TopicSizes(Instant now) {
         this.now = now;
@@ -27,6 +28,7 @@ final class TopicSizes {
 
     void add(PartitionFacts partition) {
         PartitionLog log = partition.log();
+        mayIncludeExpired |= log != null && log.start() < 0;
         for (SegmentRecord segment : partition.segmentsIn(SegmentState.COPY_SEGMENT_FINISHED)) {
             SegmentSum one = SegmentSum.of(segment, Long.MAX_VALUE);
             if (log != null && segment.endOffset() < log.start()) {
@@ -65,7 +67,10 @@ final class TopicSizes {
         }
         return Statement.of(
                 Situation.REMOTE_SIZE,
-                text + ". The last upload finished " + RelativeTime.of(lastUploadMs, now) + "." + unreadable);
+                text + ". The last upload finished " + RelativeTime.of(lastUploadMs, now) + "." + unreadable
+                        + (mayIncludeExpired
+                                ? " This may include expired segments, because a log start offset is unknown."
+                                : ""));
     }
 
     Statement local(CatalogueStatus catalogue) {
@@ -73,7 +78,7 @@ final class TopicSizes {
             return Statement.of(
                     Situation.LOCAL_SIZE_UNKNOWN,
                     "The size on disk is not known for " + Formats.count(unknownLocalSizes, "partition") + ".",
-                    "To read the size, each partition must have a leader, and the brokers must show their"
+                    "To read the size, each partition must have a leader that answers, and the brokers must show their"
                             + " log directories to this login. " + Acls.ADVICE + ".");
         }
         String text = Formats.bytes(localBytes) + " on the leaders' disks";

@@ -101,6 +101,9 @@ final class FullChecks implements Job {
     /** Only a full check can tell a wrong bucket from a loss, so the rechecks go by its verdict. */
     private boolean trustsBucket;
 
+    /** Whether the last full check has left out partitions, so that it must be repeated once the outage is over. */
+    private boolean missedPartitions;
+
     private volatile Health health = Health.NOT_RUN;
 
     FullChecks(
@@ -134,6 +137,9 @@ final class FullChecks implements Job {
             // We need everything that a round needs, and would only add to the load of a database that is recovering.
             return false;
         }
+        if (missedPartitions && round.sawAllPartitions()) {
+            bringFullCheckForward();
+        }
         if (!now.isBefore(nextFullAt)) {
             checkEverything(now);
             return true;
@@ -148,6 +154,7 @@ final class FullChecks implements Job {
             Run run = run(connections.selected(), true);
             segments = run.summary().segments();
             trustsBucket = run.sawBucket();
+            missedPartitions = run.summary().omitted(Unexamined.PARTITIONS);
             Set<String> ids = new HashSet<>(open.keySet());
             ids.addAll(run.found().keySet());
             ids.forEach(id -> takeOver(id, run));

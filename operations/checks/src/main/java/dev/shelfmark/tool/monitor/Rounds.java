@@ -38,8 +38,10 @@ final class Rounds implements Job {
      * @param findings after a failure, what the round had found by then, together with the findings of the last
      *     successful round, because a failure does not show that anything was cured
      * @param outcomes empty after a failure
+     * @param sawAllPartitions whether the round has succeeded without leaving out a whole partition
      */
-    record Result(Health health, Tally findings, Map<PartitionKey, PartitionOutcome> outcomes) {
+    record Result(
+            Health health, Tally findings, Map<PartitionKey, PartitionOutcome> outcomes, boolean sawAllPartitions) {
 
         /** Returns the findings at which consumers get stuck. */
         Stream<Tally.Key> unreadable() {
@@ -67,7 +69,7 @@ final class Rounds implements Job {
     private Instant nextAt = Instant.MIN;
     private int failures;
     private int copies;
-    private volatile Result result = new Result(Health.NOT_RUN, new Tally(), Map.of());
+    private volatile Result result = new Result(Health.NOT_RUN, new Tally(), Map.of(), false);
 
     Rounds(Connections connections, CheckOptions thresholds, Duration interval, Log log) {
         this.connections = connections;
@@ -97,7 +99,7 @@ final class Rounds implements Job {
     }
 
     private static Result failed(Health earlier, Tally findings) {
-        return new Result(earlier.afterFailure(), findings, Map.of());
+        return new Result(earlier.afterFailure(), findings, Map.of(), false);
     }
 
     @Override
@@ -115,7 +117,11 @@ final class Rounds implements Job {
                 log.line("a round over " + Formats.count(summary.partitions(), "partition") + " took "
                         + Formats.duration(health.took().toMillis()));
             }
-            result = new Result(health, findings, Map.copyOf(observations.current()));
+            result = new Result(
+                    health,
+                    findings,
+                    Map.copyOf(observations.current()),
+                    !summary.omitted(CheckSummary.Unexamined.PARTITIONS));
             ofLastSuccess = findings;
             observations = observations.next();
             failures = 0;

@@ -11,12 +11,12 @@ import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.KafkaClients;
 import dev.shelfmark.tool.support.kafka.KafkaConnection;
-import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import dev.shelfmark.tool.support.kafka.TolerantLeaders;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -108,7 +108,7 @@ public final class BackupSettingsCommand implements Runnable {
                     groups(kafka));
             requireReplaceable(file, backup);
             JsonFile.write(result, backup);
-            leaders.explain(all -> true).forEach(why -> err.warning("the backup lacks the offsets of " + why));
+            leaders.explain(all -> true).forEach(why -> err.warning("the backup lacks offsets of " + why));
             spec.commandLine()
                     .getOut()
                     .println("saved cluster " + backup.clusterId() + " in " + file + backup.counts());
@@ -152,9 +152,7 @@ public final class BackupSettingsCommand implements Runnable {
             throw CommandException.kafka("topics are being created or deleted; try again", null);
         }
         Function<String, TopicInfo> settings = kafka.settings(names);
-        Map<TopicPartition, LogRange> ranges = leaders.logRanges(described.stream()
-                .flatMap(topic -> KafkaClients.partitions(topic).stream())
-                .collect(Collectors.toSet()));
+        Map<TopicPartition, SettingsBackup.Log> logs = logs(leaders, described);
         List<SettingsBackup.Topic> topics = new ArrayList<>();
         for (TopicDescription topic : described) {
             TopicInfo info = settings.apply(topic.name());
@@ -162,9 +160,26 @@ public final class BackupSettingsCommand implements Runnable {
                 throw CommandException.kafka(
                         "the topic " + topic.name() + " is being created or deleted; try again", null);
             }
-            topics.add(topic(topic, info, ranges, records(kafka, topic, info)));
+            topics.add(topic(topic, info, logs, records(kafka, topic, info)));
         }
         return topics;
+    }
+
+    /** Keeps a known start even if the end is unknown, or a restore would bring back records that were deleted. */
+    private static Map<TopicPartition, SettingsBackup.Log> logs(
+            TolerantLeaders leaders, List<TopicDescription> topics) {
+        Set<TopicPartition> partitions = topics.stream()
+                .flatMap(topic -> KafkaClients.partitions(topic).stream())
+                .collect(Collectors.toSet());
+        Map<TopicPartition, Long> starts = leaders.logStarts(partitions);
+        Map<TopicPartition, SettingsBackup.Log> logs = new HashMap<>();
+        leaders.logRanges(partitions)
+                .forEach((partition, range) -> logs.put(
+                        partition,
+                        range.start() < 0
+                                ? SettingsBackup.Log.withoutEnd(Math.max(0, starts.getOrDefault(partition, 0L)))
+                                : new SettingsBackup.Log(range.start(), range.end())));
+        return logs;
     }
 
     private List<SettingsBackup.SavedRecord> records(KafkaClients kafka, TopicDescription topic, TopicInfo info) {
@@ -182,14 +197,8 @@ public final class BackupSettingsCommand implements Runnable {
     private static SettingsBackup.Topic topic(
             TopicDescription topic,
             TopicInfo info,
-            Map<TopicPartition, LogRange> ranges,
+            Map<TopicPartition, SettingsBackup.Log> logs,
             List<SettingsBackup.SavedRecord> records) {
-        List<SettingsBackup.Log> logs = KafkaClients.partitions(topic).stream()
-                .map(partition -> ranges.getOrDefault(partition, LogRange.UNKNOWN))
-                .map(range -> range.start() < 0
-                        ? SettingsBackup.Log.UNKNOWN
-                        : new SettingsBackup.Log(range.start(), range.end()))
-                .toList();
         // Take the minimum, because a partition has extra replicas while it is being reassigned.
         int replicas = topic.partitions().stream()
                 .mapToInt(partition -> partition.replicas().size())
@@ -201,7 +210,7 @@ public final class BackupSettingsCommand implements Runnable {
                 replicas,
                 settings(info.config()),
                 inherited(info.config()),
-                logs,
+                KafkaClients.partitions(topic).stream().map(logs::get).toList(),
                 records);
     }
 

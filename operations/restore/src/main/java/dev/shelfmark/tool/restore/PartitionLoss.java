@@ -27,7 +27,7 @@ record PartitionLoss(Plan.Partition partition, SettingsBackup.Log saved, List<Of
     /** Counts the offsets that are known to be lost. Returns null if there is neither a backup nor a gap to go by. */
     @Nullable
     Long lostAtLeast() {
-        if (saved.equals(SettingsBackup.Log.UNKNOWN) && gaps.isEmpty()) {
+        if (!saved.hasEnd() && gaps.isEmpty() && beforeStart().isEmpty()) {
             return null;
         }
         long atStart = beforeStart().map(OffsetRange::size).orElse(0L);

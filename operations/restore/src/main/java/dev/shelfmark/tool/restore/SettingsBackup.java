@@ -35,10 +35,10 @@ record SettingsBackup(
     String counts() {
         long unknown = topics.stream()
                 .flatMap(topic -> topic.partitions().stream())
-                .filter(Log.UNKNOWN::equals)
+                .filter(log -> !log.hasEnd())
                 .count();
         return " (topics: " + topics.size() + ", groups: " + groups.size() + ", ACLs: " + acls.size() + ", quotas: "
-                + quotas.size() + (unknown == 0 ? "" : ", partitions without offsets: " + unknown) + ")";
+                + quotas.size() + (unknown == 0 ? "" : ", partitions with unknown offsets: " + unknown) + ")";
     }
 
     /**
@@ -69,8 +69,16 @@ record SettingsBackup(
 
     /** A partition's log start offset and log end offset. */
     record Log(long start, long end) {
-        /** Used for a partition whose offsets no leader told during the backup, or that is not in the backup at all. */
-        static final Log UNKNOWN = new Log(0, -1);
+        /** Used for a partition whose leader did not answer during the backup, or that is not in the backup at all. */
+        static final Log UNKNOWN = withoutEnd(0);
+
+        static Log withoutEnd(long start) {
+            return new Log(start, -1);
+        }
+
+        boolean hasEnd() {
+            return end >= 0;
+        }
     }
 
     record Acl(

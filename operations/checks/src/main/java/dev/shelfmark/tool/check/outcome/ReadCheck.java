@@ -112,12 +112,15 @@ public final class ReadCheck {
     /** Asks for the first record, unless the leader has fallen silent, or an earlier probe may still occupy it. */
     ReadProbe probe(PartitionLog log) {
         beforeEachProbe.run();
-        if (!sources.findUnanswered(Set.of(log.partition())).isEmpty()) {
+        if (sources.isUnanswered(log.partition())) {
             return ReadProbe.of(log.partition(), ReadProbe.FIRST, log.leader(), ReadProbe.Result.NOTHING_TO_READ);
         }
         ReadProbe probe = Objects.requireNonNull(sources.brokers()).probe(log.partition(), ReadProbe.FIRST, spared);
         if (probe.mayOccupyLeader()) {
             spared.add(probe.leader());
+        } else if (probe.result() == ReadProbe.Result.NOTHING_TO_READ) {
+            // A leader that has just fallen silent looks the same, and the run must say so.
+            sources.findUnanswered(Set.of(log.partition()));
         }
         return probe;
     }

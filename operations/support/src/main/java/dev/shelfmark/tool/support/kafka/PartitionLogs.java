@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -95,7 +96,7 @@ final class PartitionLogs {
                                     offset(stable, partition),
                                     offset(ends, partition),
                                     sizes.getOrDefault(partition, Map.of()).getOrDefault(leader, -1L),
-                                    timestamp(newest, partition)));
+                                    offset(ends, partition) < 0 ? -1 : timestamp(newest, partition)));
         }));
         return logs;
     }
@@ -160,8 +161,11 @@ final class PartitionLogs {
         return listed(requests, partition).map(ListOffsetsResultInfo::offset).orElse(-1L);
     }
 
+    /** This warns of a timeout too, because callers cannot tell a missing answer from a log without timestamps. */
     private long timestamp(Map<TopicPartition, KafkaFuture<ListOffsetsResultInfo>> requests, TopicPartition partition) {
-        return listed(requests, partition).map(ListOffsetsResultInfo::timestamp).orElse(-1L);
+        return answer(LIST, Objects.requireNonNull(requests.get(partition)))
+                .map(ListOffsetsResultInfo::timestamp)
+                .orElse(-1L);
     }
 
     /** We do not warn of a timeout, because the caller can name the partition and a likely cause. */

@@ -76,11 +76,12 @@ public final class TolerantLeaders implements Leaders {
 
     @Override
     public Map<TopicIdPartition, PartitionLog> logs(Collection<String> topics) {
-        Map<TopicIdPartition, PartitionLog> logs = brokers.logs(topics, Set.copyOf(whyUnanswered.keySet()));
+        Map<TopicIdPartition, PartitionLog> logs = brokers.logs(topics, unanswered());
         int known = whyUnanswered.size();
         Set<TopicPartition> led = new HashSet<>();
         for (PartitionLog log : logs.values()) {
-            if (log.leader() >= 0) {
+            // Callers report the partitions that have never had a leader, but cannot know of one that has lost it.
+            if (log.leader() >= 0 || asked.contains(log.partition())) {
                 led.add(log.partition());
                 log.whyIncomplete().ifPresent(why -> whyUnanswered.putIfAbsent(log.partition(), why));
             }
@@ -120,6 +121,11 @@ public final class TolerantLeaders implements Leaders {
             }
         }
         return answers;
+    }
+
+    /** Returns the partitions of which any offset has been missing so far. */
+    public Set<TopicPartition> unanswered() {
+        return Set.copyOf(whyUnanswered.keySet());
     }
 
     /** Whether any offset of this partition has been missing so far. */
