@@ -13,11 +13,11 @@ import java.time.Duration;
  *
  * <table>
  *   <caption>A replica that began to join at offset 500</caption>
- *   <tr><th>the log starts at<th>the epochs start at<th>the replica is
- *   <tr><td>0<td>0<td>whole
- *   <tr><td>0<td>15<td>whole, because it has read the epochs. Compaction has removed the first records
- *   <tr><td>0<td>500 or later<td>late
- *   <tr><td>500<td>500<td>whole, because the earlier records have expired or been deleted
+ *   <tr><th>the log starts at<th>the epochs start at<th>is the replica held back?
+ *   <tr><td>0<td>0<td>no
+ *   <tr><td>0<td>15<td>no, because its join has read the epochs. Compaction has removed the first records
+ *   <tr><td>0<td>500 or later<td>yes, because its join has left it late
+ *   <tr><td>500<td>500<td>no, because the earlier records have expired or been deleted
  * </table>
  *
  * @param offset the lowest offset at which an attempt began. A later attempt must not replace it, because that attempt
@@ -51,7 +51,7 @@ record JoinNote(long offset, long awaitedLocalStart, Deadline endOfAttempt, Dead
         return folder.epochsStart() >= offset && folder.epochsStart() > folder.logStart();
     }
 
-    /** A whole log proves nothing before Kafka has truncated it, or while a copy may still replace it. */
+    /** A log that is not late proves nothing before Kafka has truncated it, or while a copy may still replace it. */
     boolean isObsoleteFor(ReplicaFolder folder) {
         return !isLate(folder) && !folder.isFuture() && folder.localStart() >= awaitedLocalStart;
     }

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -64,11 +65,13 @@ public final class LateReplicas {
         }
     }
 
-    public LateReplicas(RlmmConfig config, LogDirectories logs, StateDirectory state, Ticker ticker) {
+    /** @param notesThread reads and writes the notes. It must not run the reviews, or a lookup would wait for those */
+    public LateReplicas(
+            RlmmConfig config, LogDirectories logs, StateDirectory state, ExecutorService notesThread, Ticker ticker) {
         this.clusterId = config.clusterId();
         this.isEnabled = config.protectsRetention() && logs.belongToABroker();
         this.logs = logs;
-        this.notes = new JoinNotes(state, ticker);
+        this.notes = new JoinNotes(state, notesThread, ticker);
     }
 
     /** Reads the notes of the previous process, and begins the reviews. */
@@ -83,6 +86,9 @@ public final class LateReplicas {
     public void onLookup(TopicIdPartition partition, RemoteLogSegmentMetadata found) {
         if (isEnabled && BrokerThread.mayStartAReplica()) {
             notes.add(partition, found.endOffset() + 1);
+            if (Thread.currentThread().isInterrupted()) {
+                throw KafkaExceptions.notReady("interrupted while noting the join of " + partition.topicPartition());
+            }
         }
     }
 
@@ -109,7 +115,11 @@ public final class LateReplicas {
 
     /** Whether the partition's uploads and retention must wait. Reads the disk only if the partition has a note. */
     public boolean mustWait(TopicIdPartition partition) {
-        return notes.of(partition).filter(note -> mayBeLate(partition, note)).isPresent();
+        // Any replica may have a note in a file that a slow disk has not delivered yet.
+        return (isEnabled && notes.isStillReading())
+                || notes.of(partition)
+                        .filter(note -> mayBeLate(partition, note))
+                        .isPresent();
     }
 
     private boolean mayBeLate(TopicIdPartition partition, JoinNote note) {
@@ -208,10 +218,11 @@ public final class LateReplicas {
         return cases.isEmpty()
                 ? Optional.empty()
                 : Optional.of("replicas lack their earlier leader epochs, because their join from the remote tier has"
-                        + " stalled. " + cases
-                        + " Before you restart any broker, cancel unfinished reassignments to this one, and"
-                        + " follow the guide to replace those replicas. Until then, leave the plugin and its protection of"
-                        + " retention in place, or a late leader deletes tiered records at once" + GUIDE);
+                        + " stalled. Follow the guide at once: cancel unfinished reassignments to this broker, elect"
+                        + " whole leaders, and then check whether consumer groups have skipped records. " + cases
+                        + " Until you have replaced those replicas, restart a broker only when the guide says so, and"
+                        + " leave the plugin and its protection of retention in place, or a late leader deletes tiered"
+                        + " records" + GUIDE);
     }
 
     /** Returns a warning for operators while a late replica could go unnoticed. */

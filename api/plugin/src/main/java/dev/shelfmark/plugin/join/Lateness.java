@@ -6,9 +6,10 @@ import java.util.stream.Collectors;
 /** What operators are told about a replica with a {@link JoinNote}, with the most urgent case first. */
 enum Lateness {
     LEADER("The broker is the late leader of %s. Uploads and retention wait there, so that it deletes nothing, but"
-            + " the disks of all replicas fill up, and consumers cannot read the earlier records."),
+            + " the disks of all replicas fill up, and consumers either skip the earlier records or are stuck."),
     FOLLOWER("The broker is a late follower of %s, whose tiering would wait if it were elected."),
-    MOVE("A move to another log directory has stalled for %s, so cancel it before any restart or election.");
+    MOVE("A move to another log directory has stalled for %s, so cancel it at once, before an expiry, a restart or an"
+            + " election completes it.");
 
     private final String description;
 

@@ -5,6 +5,7 @@ import dev.shelfmark.DirectReads;
 import dev.shelfmark.Plugins;
 import dev.shelfmark.plugin.bridge.SwitchableProvider;
 import dev.shelfmark.plugin.bridge.TopicProbe;
+import dev.shelfmark.plugin.config.StateDirectory;
 import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterRecord;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -47,6 +49,7 @@ public final class FakeBroker implements AutoCloseable {
     final Path second;
     final Path notes;
     final Map<String, Object> settings = new HashMap<>();
+    volatile Runnable beforeNotesHang = () -> {};
 
     private final String cluster = UUID.randomUUID().toString();
     private final SwitchableProvider.Server server = SwitchableProvider.server(cluster);
@@ -56,6 +59,7 @@ public final class FakeBroker implements AutoCloseable {
     private CatalogueRemoteLogMetadataManager plugin = new CatalogueRemoteLogMetadataManager();
     private Runnable review = () -> {};
     private long revision;
+    private volatile CompletableFuture<Boolean> diskAnswers = CompletableFuture.completedFuture(true);
 
     /** Kafka's metrics have this shape. */
     public interface GaugeMXBean {
@@ -115,6 +119,15 @@ public final class FakeBroker implements AutoCloseable {
         Thread metadata = new Thread(() -> plugin.onPartitionLeadershipChanges(leaders, followers));
         metadata.start();
         metadata.join();
+    }
+
+    /** Makes each read and write of the notes hang, while the journal and the checkpoint go on working. */
+    void hangNotes() {
+        diskAnswers = new CompletableFuture<>();
+    }
+
+    void releaseNotes() {
+        diskAnswers.complete(true);
     }
 
     void reviewAfter(Duration time) {
@@ -179,6 +192,7 @@ public final class FakeBroker implements AutoCloseable {
     @Override
     public void close() throws IOException, JMException {
         stop();
+        releaseNotes();
         hide("Log");
         hide("LogManager");
         listener.close();
@@ -189,6 +203,16 @@ public final class FakeBroker implements AutoCloseable {
         @Override
         public Ticker ticker() {
             return () -> System.nanoTime() + skippedNanos.get();
+        }
+
+        @Override
+        public StateDirectory stateDirectory(Path path, Path logDirectory) {
+            return new WatchedDirectory(super.stateDirectory(path, logDirectory), file -> {
+                if (file.equals(notes)) {
+                    beforeNotesHang.run();
+                    diskAnswers.join();
+                }
+            });
         }
 
         @Override

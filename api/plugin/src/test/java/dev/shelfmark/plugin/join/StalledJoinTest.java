@@ -458,6 +458,61 @@ class StalledJoinTest {
             assertThat(broker.warning(JOIN_NOTES)).isEmpty();
         }
 
+        @Test
+        void thatAHungDiskDoesNotTakeAppliesInMemoryAndIsReportedAndWrittenLater() throws Exception {
+            broker.hangNotes();
+            becomeLate();
+            beginToJoin(tiered(partition(8)), 500);
+            assertWaits();
+            assertGoesOn(tiered(partition(9)).partition());
+            assertThat(broker.warning(JOIN_NOTES)).contains("shelfmark-joins cannot be written", "has not answered");
+            assertThat(broker.warning(LEADER_EPOCHS)).contains("late leader of 1 partition (joined-7)");
+
+            broker.releaseNotes();
+
+            FakeBroker.await(() -> broker.warning(JOIN_NOTES).isEmpty());
+            assertThat(broker.notes).content().hasLineCount(2);
+            restart();
+            assertWaits();
+        }
+
+        @Test
+        void thatAHungDiskDoesNotDeliverHoldsBackAllLeadersButNeitherTheStartNorALookup() throws Exception {
+            becomeLate();
+            broker.hangNotes();
+            restart();
+            TopicIdPartition healthy = partition(8);
+            FakeLog.create(healthy, broker.first, "");
+            elect(healthy);
+            assertThat(on(RETENTION, () -> broker.plugin().isReady(healthy))).isFalse();
+            lookUp(FETCHER, orders, 599);
+            assertWaits();
+            assertThat(broker.warning(JOIN_NOTES)).contains("shelfmark-joins cannot be read", "has not answered");
+
+            broker.releaseNotes();
+
+            FakeBroker.await(() -> broker.warning(JOIN_NOTES).isEmpty());
+            assertThat(on(RETENTION, () -> broker.plugin().isReady(healthy))).isTrue();
+            assertThat(broker.notes).hasContent(orders.topicId() + " joined 7 500");
+            assertWaits();
+        }
+
+        @Test
+        void thatIsStillBeingWrittenFailsAnInterruptedLookupButNotTheClose() throws Exception {
+            lookUp(FETCHER, orders, 499);
+            broker.hangNotes();
+            broker.beforeNotesHang = Thread.currentThread()::interrupt;
+
+            assertThatThrownBy(() -> on(FETCHER, () -> broker.plugin().remoteLogSegmentMetadata(orders, 0, 0)))
+                    .isInstanceOf(ReplicaNotAvailableException.class)
+                    .hasMessageContaining("interrupted while noting the join of joined-7");
+            assertThat(Thread.interrupted()).isTrue();
+
+            broker.stop();
+            broker.releaseNotes();
+            FakeBroker.await(() -> Files.readString(broker.notes).endsWith(" joined 7 100\n"));
+        }
+
         /** A link to itself stands in for missing permissions, which do not stop a test that runs as root. */
         @ParameterizedTest
         @ValueSource(booleans = {false, true})
@@ -510,7 +565,13 @@ class StalledJoinTest {
         void namesALeaderAtOnceAndCountsTheFollowers() throws Exception {
             becomeLate();
             assertWaits();
-            assertThat(broker.warning(LEADER_EPOCHS)).contains("late leader of 1 partition (joined-7)", "disks");
+            assertThat(broker.warning(LEADER_EPOCHS))
+                    .containsSubsequence(
+                            "at once",
+                            "elect whole leaders",
+                            "consumer groups",
+                            "late leader of 1 partition (joined-7)",
+                            "disks");
 
             for (int number = 0; number < 5; number++) {
                 beginToJoin(tiered(partition(number)), 500);
