@@ -30,8 +30,9 @@ public final class LateEpochCheck {
     private static final String ELECT = "Records may already be gone, because this leader deletes the segments of"
             + " epochs that it does not know, unless its log says that it waits as this partition's late leader. If it"
             + " does not wait and cannot reach the bucket, first copy the objects, because the next leader would"
-            + " complete its deletions. Then follow the guide before you restart any broker. It elects whole leaders and"
-            + " replaces all late replicas of this broker, including followers that this finding cannot name. It also"
+            + " complete its deletions. Then follow the guide at once. It elects whole leaders, has you check whether"
+            + " consumer groups have skipped records, and replaces all late replicas of this broker, including"
+            + " followers that this finding cannot name. It also"
             + " shows how to find deleted records, about which 'shelfmark check' can stay silent, and what to do after a"
             + " crash just after an expiry or a deletion"
             + " (docs/guides/troubleshooting.md#the-log-start-offset-has-no-leader-epoch).";
