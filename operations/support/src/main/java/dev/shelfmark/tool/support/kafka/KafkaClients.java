@@ -1,7 +1,6 @@
 package dev.shelfmark.tool.support.kafka;
 
 import com.google.common.collect.Iterables;
-import com.google.common.util.concurrent.Futures;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -100,11 +99,11 @@ public final class KafkaClients implements AutoCloseable {
      * @param action completes "the brokers could not"
      */
     public <T> T get(String action, Future<T> answer) {
-        Optional<Throwable> failure = failureOf(action, answer);
-        if (failure.isPresent()) {
-            throw translate(action, failure.get());
+        try {
+            return await(action, answer);
+        } catch (ExecutionException e) {
+            throw translate(action, e);
         }
-        return Futures.getUnchecked(answer);
     }
 
     /** Waits for an answer as {@link #get} does; empty if the brokers answer with the expected error. */
@@ -129,16 +128,10 @@ public final class KafkaClients implements AutoCloseable {
      */
     Optional<Throwable> failureOf(String action, Future<?> answer) {
         try {
-            await(answer);
+            await(action, answer);
             return Optional.empty();
         } catch (ExecutionException e) {
             return Optional.of(Objects.requireNonNullElse(e.getCause(), e));
-        } catch (TimeoutException e) {
-            // Reported like a timeout of Kafka's client.
-            return Optional.of(new org.apache.kafka.common.errors.TimeoutException(e));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw CommandException.kafka("interrupted while trying to " + action, e);
         }
     }
 
@@ -147,7 +140,19 @@ public final class KafkaClients implements AutoCloseable {
         return BrokerErrors.translate(connection, action, failure);
     }
 
-    private <T> T await(Future<T> answer) throws ExecutionException, TimeoutException, InterruptedException {
+    private <T> T await(String action, Future<T> answer) throws ExecutionException {
+        try {
+            return awaitWithNotice(answer);
+        } catch (TimeoutException e) {
+            // Reported like a timeout of Kafka's client.
+            throw new ExecutionException(new org.apache.kafka.common.errors.TimeoutException(e));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw CommandException.kafka("interrupted while trying to " + action, e);
+        }
+    }
+
+    private <T> T awaitWithNotice(Future<T> answer) throws ExecutionException, TimeoutException, InterruptedException {
         if (!noticed && nanosLeft() > QUIET_NANOS) {
             try {
                 return answer.get(QUIET_NANOS, TimeUnit.NANOSECONDS);

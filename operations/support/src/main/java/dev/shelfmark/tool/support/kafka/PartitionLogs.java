@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.support.kafka;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import dev.shelfmark.tool.support.console.Messages;
@@ -109,10 +108,8 @@ final class PartitionLogs {
             return Optional.empty();
         }
         OffsetSpec since = OffsetSpec.forTimestamp(timestampMs);
-        return answer(
-                action,
-                Iterables.getOnlyElement(list(Set.of(partition), since, IsolationLevel.READ_UNCOMMITTED)
-                        .values()));
+        var requests = list(Set.of(partition), since, IsolationLevel.READ_UNCOMMITTED);
+        return answer(action, Objects.requireNonNull(requests.get(partition)));
     }
 
     /** See {@link Brokers#replicaSizes}. */
