@@ -19,7 +19,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigTransformer;
+import org.apache.kafka.common.config.provider.DirectoryConfigProvider;
 import org.apache.kafka.common.config.provider.EnvVarConfigProvider;
+import org.apache.kafka.common.config.provider.FileConfigProvider;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +44,8 @@ record BrokerFile(
     static final String SERVICE_CREDENTIALS = "/run/credentials/";
 
     private static final String PROVIDERS = AbstractConfig.CONFIG_PROVIDERS_CONFIG;
+    private static final List<String> READERS_OF_FILES =
+            List.of(FileConfigProvider.class.getName(), DirectoryConfigProvider.class.getName());
 
     /** A placeholder such as {@code ${file:/etc/kafka/secrets:password}}, whose path may be empty. */
     private record Placeholder(String provider, String path, String key) {
@@ -95,8 +99,12 @@ record BrokerFile(
     }
 
     private Optional<String> onlyInService(Placeholder placeholder) {
-        String provider = settings.getOrDefault(PROVIDERS + "." + placeholder.provider() + ".class", "");
-        if (provider.trim().equals(EnvVarConfigProvider.class.getName())) {
+        String provider = settings.getOrDefault(PROVIDERS + "." + placeholder.provider() + ".class", "")
+                .trim();
+        if (READERS_OF_FILES.contains(provider) && !Path.of(placeholder.path()).isAbsolute()) {
+            return Optional.of("the path in a placeholder is relative to the broker's working directory");
+        }
+        if (provider.equals(EnvVarConfigProvider.class.getName())) {
             return Optional.of(
                     "this command cannot see the variable " + placeholder.key() + " of the broker's service");
         }

@@ -287,28 +287,49 @@ final class BrokerFileCheck {
         }
         try (ChildFirstClassLoader loader =
                 new ChildFirstClassLoader(classPath, ClassLoader.getPlatformClassLoader())) {
-            List<Path> paths = new ArrayList<>(file.classPathEntries());
-            Stream.of(loader.getURLs())
+            List<Path> jars = Stream.of(loader.getURLs())
                     .map(jar -> Path.of(URI.create(jar.toString())))
                     .sorted()
-                    .forEach(paths::add);
+                    .toList();
+            List<Path> paths = new ArrayList<>(file.classPathEntries());
+            paths.addAll(jars);
             if (!requireOwnAccess(paths)) {
                 return;
             }
-            DuplicateJarCheck.require(loader);
-            boolean isComplete = Stream.of(
-                            BrokerInstructions.PLUGIN_CLASS, store.getClass().getName())
-                    .allMatch(name -> loader.findResource(name.replace('.', '/') + ".class") != null);
-            if (!isComplete) {
-                missingHere(
-                        CLASS_PATH + "=" + classPath + " does not contain the plugin for the store " + store.name(),
-                        "Unpack that plugin, and set the class path to its directory, followed by /*");
-            }
+            whyNotOpened(jars)
+                    .ifPresentOrElse(
+                            why -> notTried(
+                                    "the class path was not tested, because " + why,
+                                    "Unpack the plugin as root, into a directory that only root can change"),
+                            () -> checkJars(loader, store));
             access.ofBroker(paths).ifPresent(found::add);
         } catch (ConfigException e) {
             refused(e);
         } catch (IOException e) {
             throw CommandException.usage("cannot read " + classPath + ": " + FileErrors.reason(e), e);
+        }
+    }
+
+    /** A mere search in a jar can make Java open other files, and Java 17 downloads whatever the jar's index names. */
+    private Optional<String> whyNotOpened(List<Path> jars) {
+        TrustedFiles trusted = TrustedFiles.of(run.context);
+        return file.change() != null
+                ? Optional.empty()
+                : jars.stream()
+                        .flatMap(jar -> trusted.objectionTo(jar).stream())
+                        .findFirst();
+    }
+
+    private void checkJars(ChildFirstClassLoader loader, StoreProvider store) {
+        DuplicateJarCheck.require(loader);
+        boolean isComplete = Stream.of(
+                        BrokerInstructions.PLUGIN_CLASS, store.getClass().getName())
+                .allMatch(name -> loader.findResource(name.replace('.', '/') + ".class") != null);
+        if (!isComplete) {
+            missingHere(
+                    CLASS_PATH + "=" + file.get(CLASS_PATH) + " does not contain the plugin for the store "
+                            + store.name(),
+                    "Unpack that plugin, and set the class path to its directory, followed by /*");
         }
     }
 

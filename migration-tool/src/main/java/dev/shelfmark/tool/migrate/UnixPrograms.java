@@ -3,6 +3,7 @@ package dev.shelfmark.tool.migrate;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystems;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.GroupPrincipal;
 import java.nio.file.attribute.UserPrincipal;
@@ -27,7 +28,8 @@ final class UnixPrograms {
     static Optional<Set<GroupPrincipal>> groupsOf(UserPrincipal user) {
         try {
             Set<GroupPrincipal> groups = new HashSet<>();
-            for (String id : run("id", "-G", "--", user.getName()).split(" ", -1)) {
+            for (String id :
+                    run(new ProcessBuilder("id", "-G", "--", user.getName())).split(" ", -1)) {
                 groups.add(
                         FileSystems.getDefault().getUserPrincipalLookupService().lookupPrincipalByGroupName(id));
             }
@@ -41,24 +43,33 @@ final class UnixPrograms {
     static boolean mayHaveAcl(Path file) {
         try {
             // A list shows as a sign after the permissions, as in "drwxr-x---+". A dot is only an SELinux context.
-            return !run("ls", "-ldnL", "--", file.toString()).matches("\\S{10}[ .].*");
+            return !run(listing(file)).matches("\\S{10}[ .].*");
         } catch (IOException unknown) {
             return true;
         }
     }
 
-    private static String run(String... command) throws IOException {
-        Process process = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start();
+    /** Keeps the file's name out of the arguments, which every user can see, because it may be in a closed directory. */
+    static ProcessBuilder listing(Path file) throws IOException {
+        if (Files.isDirectory(file)) {
+            return new ProcessBuilder("ls", "-ldnL", ".").directory(file.toFile());
+        }
+        if (!Files.isRegularFile(file)) {
+            throw new IOException("a pipe or a device must not be opened");
+        }
+        return new ProcessBuilder("ls", "-ldnL", "/dev/stdin").redirectInput(file.toFile());
+    }
+
+    private static String run(ProcessBuilder program) throws IOException {
+        Process process = program.redirectError(ProcessBuilder.Redirect.DISCARD).start();
         try {
             if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
-                throw new IOException(command[0] + " has failed");
+                throw new IOException(program.command() + " has failed");
             }
             return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException(command[0] + " was interrupted", e);
+            throw new IOException(program.command() + " was interrupted", e);
         } finally {
             process.destroy();
         }

@@ -191,6 +191,34 @@ final class BrokerSecretsTest {
         assertNotTestedOnceOthersCanChange(certificate);
     }
 
+    /** Java 17 would download whatever the index of such a jar names. If it were opened, the plugin would be missing. */
+    @Test
+    void aJarThatOthersCanChangeIsNotOpened() throws IOException {
+        Path jar = chmod(Files.createFile(directory.resolve("plugin.jar")), "664");
+        broker.put(BrokerInstructions.CLASS_PATH, directory + "/*");
+
+        assertThat(migrate("--dry-run").exits(0).out())
+                .containsIgnoringWhitespaces(
+                        "class path was not tested, because users other than its owner can change " + jar);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"${file:RELATIVE/secret:password}", "${dir:RELATIVE:secret}"})
+    void aPlaceholderIsNotResolvedInTheOperatorsWorkingDirectory(String placeholder) throws IOException {
+        Path relative = Path.of("").toAbsolutePath().relativize(directory);
+        broker.put(PASSWORD, placeholder.replace("RELATIVE", relative.toString()));
+
+        assertNotTested("the path in a placeholder is relative to the broker's working directory");
+    }
+
+    @Test
+    void theListOfProcessesDoesNotShowTheNamesOfFiles() throws IOException {
+        for (Path path : List.of(directory, secret)) {
+            assertThat(UnixPrograms.listing(path).command()).noneMatch(word -> word.contains(directory.toString()));
+            assertThat(UnixPrograms.mayHaveAcl(path)).isFalse();
+        }
+    }
+
     /** Records each start, so that a test can see whether a file's provider has run. */
     public static final class WatchedProvider extends FileConfigProvider {
         static final Set<Object> STARTED = ConcurrentHashMap.newKeySet();

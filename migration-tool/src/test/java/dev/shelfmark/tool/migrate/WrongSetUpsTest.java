@@ -104,6 +104,8 @@ final class WrongSetUpsTest {
             out.putNextEntry(new JarEntry("dev/shelfmark/CatalogueRemoteLogMetadataManager.class"));
             out.putNextEntry(new JarEntry(provider));
         }
+        TrustedFilesTest.chmod(jar, "644");
+        TrustedFilesTest.chmod(directory.resolve(store), "755");
     }
 
     Stream<Arguments> wrongSetUps() {
