@@ -17,7 +17,7 @@ final class PasswordListener implements AutoCloseable {
     /** Every connection adds at least one entry. */
     final List<String> received = new CopyOnWriteArrayList<>();
 
-    private final ServerSocket server = new ServerSocket(0, 10, InetAddress.getByName("127.0.0.1"));
+    private final ServerSocket server = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
 
     PasswordListener() throws IOException {
         new Thread(this::serve, "password-listener").start();
