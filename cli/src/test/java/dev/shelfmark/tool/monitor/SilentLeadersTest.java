@@ -212,6 +212,7 @@ final class SilentLeadersTest extends WatchedTopic {
         watch(Manager.SHELFMARK, "");
         rounds(5);
 
+        assertThat(shell.brokers.probes).isEmpty();
         assertThat(findings()).containsExactly("NOT_EXAMINED");
     }
 
