@@ -208,7 +208,11 @@ final class BrokerSecretsTest {
         Path relative = Path.of("").toAbsolutePath().relativize(directory);
         broker.put(PASSWORD, placeholder.replace("RELATIVE", relative.toString()));
 
-        assertNotTested("the path in a placeholder is relative to the broker's working directory");
+        // The command gives another reason first if others can change the checkout in which this test runs.
+        assertNotTested("");
+        BrokerFile trusted = new BrokerFile(file, broker, null, null);
+        assertThat(trusted.whyUnknown(broker.values()))
+                .contains("the path in a placeholder is relative to the broker's working directory");
     }
 
     @Test
