@@ -78,8 +78,9 @@ record BrokerFile(
 
     /** Returns the placeholders in some values, apart from those whose provider the file does not declare. */
     private static Stream<Placeholder> placeholders(Map<String, String> settings, Collection<String> values) {
-        List<String> declared =
-                List.of(settings.getOrDefault(PROVIDERS, "").trim().split("\\s*,\\s*", -1));
+        List<String> declared = Stream.of(settings.getOrDefault(PROVIDERS, "").split(",", -1))
+                .map(String::trim)
+                .toList();
         return values.stream()
                 .flatMap(value ->
                         ConfigTransformer.DEFAULT_PATTERN.matcher(value).results())

@@ -82,7 +82,7 @@ final class FileAccessCheck {
                         Kind.BROKER_SETTING,
                         who + ", who cannot read " + path + ": " + barrier,
                         "Give that user access. If the broker has access in a way that this command cannot see, for"
-                                + " example through a container's mounts, leave out --broker-config")
+                                + " example through an access control list or a container's mounts, leave out --broker-config")
                 : Obstacle.warning(
                         Kind.NOT_TRIED,
                         who + ", who can read " + path + " only through a group or an access control list: " + barrier,

@@ -38,7 +38,8 @@ record UnixUser(UserPrincipal user, Set<GroupPrincipal> groups, boolean mayHaveM
     /**
      * A file or directory whose permissions keep the user from reading a file.
      *
-     * @param isCertain false if an unknown group or an access control list might let the user in
+     * @param isCertain false if an unknown group might let the user in. Java cannot see access control lists, and we
+     *     start no program to ask about them, because a file that we distrust may have named the path
      */
     record Barrier(Path path, PosixFileAttributes attributes, boolean isCertain) {
         @Override
@@ -66,7 +67,7 @@ record UnixUser(UserPrincipal user, Set<GroupPrincipal> groups, boolean mayHaveM
 
     /** Looks up a user's groups, and adds that of the broker's files, which a service manager may have assigned. */
     static UnixUser of(UserPrincipal user, GroupPrincipal ofItsFiles) {
-        Optional<Set<GroupPrincipal>> listed = UnixPrograms.groupsOf(user);
+        Optional<Set<GroupPrincipal>> listed = UnixGroups.of(user);
         Set<GroupPrincipal> groups = new HashSet<>(listed.orElse(Set.of()));
         groups.add(ofItsFiles);
         return new UnixUser(user, groups, listed.isEmpty());
@@ -104,9 +105,7 @@ record UnixUser(UserPrincipal user, Set<GroupPrincipal> groups, boolean mayHaveM
         if (groups.contains(attributes.group()) ? groupMay : othersMay) {
             return Optional.empty();
         }
-        // The group permissions also act as the mask of a POSIX access control list, so if they deny access, no entry
-        // in the list can grant it.
-        boolean mayBeLetIn = groupMay && (mayHaveMoreGroups || UnixPrograms.mayHaveAcl(path));
+        boolean mayBeLetIn = groupMay && mayHaveMoreGroups;
         return Optional.of(new Barrier(path, attributes, !mayBeLetIn));
     }
 

@@ -215,12 +215,27 @@ final class BrokerSecretsTest {
                 .contains("the path in a placeholder is relative to the broker's working directory");
     }
 
+    /** Kafka trims the names of providers, which also removes control characters. */
     @Test
-    void theListOfProcessesDoesNotShowTheNamesOfFiles() throws IOException {
-        for (Path path : List.of(directory, secret)) {
-            assertThat(UnixPrograms.listing(path).command()).noneMatch(word -> word.contains(directory.toString()));
-            assertThat(UnixPrograms.mayHaveAcl(path)).isFalse();
-        }
+    void aProviderWithAControlCharacterInItsDeclarationIsNoWayAround() throws IOException {
+        broker.put("config.providers", "env,\u0001dir");
+        broker.putAll(Map.of(USER, "${dir:" + directory + ":secret}", PASSWORD, "any"));
+
+        assertNotTestedOnceOthersCanChange(file);
+        assertThat(new BrokerFile(file, broker, null, "anybody can change it").whyUnknown(broker.values()))
+                .contains("anybody can change it");
+    }
+
+    /** The checks ask for no such value. This is what protects the secrets if a check overlooks a placeholder. */
+    @Test
+    void aDistrustedFileResolvesNoPlaceholderEvenIfAskedTo() {
+        String placeholder = "${dir:" + directory + ":secret}";
+        broker.put(USER, placeholder);
+        BrokerFile distrusted = new BrokerFile(file, broker, null, "anybody can change it");
+
+        assertThat(new BrokerFile(file, broker, null, null).get(USER)).isEqualTo(SECRET);
+        assertThat(distrusted.get(USER)).isEqualTo(placeholder);
+        assertThat(distrusted.forPlugin(Shell.CLUSTER)).containsEntry("jdbc.user", placeholder);
     }
 
     /** Records each start, so that a test can see whether a file's provider has run. */

@@ -1,7 +1,6 @@
 package dev.shelfmark.tool.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -65,18 +64,5 @@ class UnixUserTest {
 
         assertThat(user.groups()).contains(root.group());
         assertThat(user.mayHaveMoreGroups()).isFalse();
-    }
-
-    @Test
-    void anAccessControlListLeavesTheAnswerOpen(@TempDir Path top) throws Exception {
-        Files.setPosixFilePermissions(top, PosixFilePermissions.fromString("rwxr-x---"));
-        Process setfacl = new ProcessBuilder("sh", "-c", "setfacl -m u:nobody:rx .")
-                .directory(top.toFile())
-                .start();
-        assumeTrue(setfacl.waitFor() == 0, "left out: needs setfacl, and a file system with access control lists");
-
-        assertThat(new UnixUser(() -> "nobody", Set.of(), false).barrierTo(top))
-                .map(UnixUser.Barrier::isCertain)
-                .contains(false);
     }
 }
