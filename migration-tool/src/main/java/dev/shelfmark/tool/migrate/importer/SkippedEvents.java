@@ -5,9 +5,15 @@ import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.FileErrors;
 import dev.shelfmark.tool.support.kafka.MetadataRecord;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -16,6 +22,7 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +49,14 @@ public final class SkippedEvents {
             this.meaning = meaning;
         }
     }
+
+    /** The command often runs as root, and another user can predict the file's name and put a link there. */
+    private static final Set<OpenOption> APPEND_WITHOUT_LINKS =
+            Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND, LinkOption.NOFOLLOW_LINKS);
+
+    /** Events hold the storage plugin's custom metadata, which may hold encryption keys. */
+    private static final FileAttribute<?> PRIVATE =
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
     private final @Nullable Path file;
     private final Map<Reason, Long> counts = new EnumMap<>(Reason.class);
@@ -81,17 +96,13 @@ public final class SkippedEvents {
         if (file == null || unwritten.isEmpty()) {
             return;
         }
-        try {
-            if (!Files.exists(file)) {
-                // Events hold the storage plugin's custom metadata, which may hold encryption keys.
-                Files.createFile(
-                        file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-            }
-            Files.write(file, unwritten, StandardOpenOption.APPEND);
+        try (OutputStream out = Channels.newOutputStream(Files.newByteChannel(file, APPEND_WITHOUT_LINKS, PRIVATE))) {
+            out.write((String.join("\n", unwritten) + "\n").getBytes(StandardCharsets.UTF_8));
             unwritten.clear();
         } catch (IOException e) {
+            String reason = Files.isSymbolicLink(file) ? "it is a symbolic link" : FileErrors.reason(e);
             throw CommandException.usage(
-                    "the skipped events cannot be written to " + file + " (" + FileErrors.reason(e)
+                    "the skipped events cannot be written to " + file + " (" + reason
                             + "); choose another place with --skipped-events and run the same command again",
                     e);
         }
