@@ -129,6 +129,7 @@
     <jmustache.version>1.16</jmustache.version>
     <jna.version>5.19.1</jna.version>
     <jose4j.version>0.9.7</jose4j.version>
+    <lz4.version>1.17.1</lz4.version>
     <msal4j.version>1.23.1</msal4j.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.4.3</prometheus.version>
@@ -286,6 +287,12 @@
         <version>${project.version}</version>
       </dependency>
 
+      <!-- Kafka's client brings a version that unpacks its native library under a name that another user can take first. -->
+      <dependency>
+        <groupId>at.yawk.lz4</groupId>
+        <artifactId>lz4-java</artifactId>
+        <version>${lz4.version}</version>
+      </dependency>
       <dependency>
         <groupId>com.fasterxml.jackson.core</groupId>
         <artifactId>jackson-annotations</artifactId>
