@@ -25,13 +25,20 @@ import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.AbortTransactionOptions;
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigsOptions;
+import org.apache.kafka.clients.admin.AlterConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.DeleteRecordsOptions;
+import org.apache.kafka.clients.admin.DescribeProducersOptions;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.ProducerState;
@@ -181,9 +188,11 @@ final class RestoredCluster {
             }
         }
         if (!forgotten.isEmpty()) {
-            callWithRetries(
+            callLeaders(
                     "set log start offsets",
-                    () -> admin.deleteRecords(forgotten).all());
+                    forgotten.keySet(),
+                    timeoutMs -> admin.deleteRecords(forgotten, new DeleteRecordsOptions().timeoutMs(timeoutMs))
+                            .all());
         }
         return forgotten.size();
     }
@@ -232,8 +241,11 @@ final class RestoredCluster {
 
     private Function<Plan.Partition, ListOffsetsResultInfo> offsets(OffsetSpec which) {
         var asked = plan.tiered().stream().collect(Collectors.toMap(Plan.Partition::name, partition -> which));
-        var found =
-                callWithRetries("list offsets", () -> admin.listOffsets(asked).all());
+        var found = callLeaders(
+                "list offsets",
+                asked.keySet(),
+                timeoutMs -> admin.listOffsets(asked, new ListOffsetsOptions().timeoutMs(timeoutMs))
+                        .all());
         return partition -> Objects.requireNonNull(found.get(partition.name()));
     }
 
@@ -252,12 +264,16 @@ final class RestoredCluster {
     }
 
     private int commitOffsets(BiPredicate<OffsetAndMetadata, OffsetAndMetadata> keepPresent) {
+        OffsetsTopic offsetsTopic = OffsetsTopic.describe(kafka);
         int changed = 0;
         for (var group : plan.groups().entrySet()) {
             String id = group.getKey();
-            var present = callWithRetries(
+            var present = callLeaders(
                     "read the offsets of group " + id,
-                    () -> admin.listConsumerGroupOffsets(id).partitionsToOffsetAndMetadata());
+                    offsetsTopic.partitionOf(id),
+                    timeoutMs -> admin.listConsumerGroupOffsets(
+                                    id, new ListConsumerGroupOffsetsOptions().timeoutMs(timeoutMs))
+                            .partitionsToOffsetAndMetadata());
             Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
             for (SettingsBackup.Position saved : group.getValue()) {
                 Optional<Integer> epoch = Optional.of(saved.leaderEpoch()).filter(known -> known >= 0);
@@ -270,9 +286,12 @@ final class RestoredCluster {
                 return committed != null && keepPresent.test(committed, saved.getValue());
             });
             if (!offsets.isEmpty()) {
-                callWithRetries(
+                callLeaders(
                         "commit offsets for group " + id + " (its consumers must be stopped)",
-                        () -> admin.alterConsumerGroupOffsets(id, offsets).all());
+                        offsetsTopic.partitionOf(id),
+                        timeoutMs -> admin.alterConsumerGroupOffsets(
+                                        id, offsets, new AlterConsumerGroupOffsetsOptions().timeoutMs(timeoutMs))
+                                .all());
                 changed++;
             }
         }
@@ -287,9 +306,11 @@ final class RestoredCluster {
         for (List<Plan.Partition> batch : Lists.partition(plan.tiered(), KafkaClients.PER_REQUEST)) {
             List<TopicPartition> names =
                     batch.stream().map(Plan.Partition::name).toList();
-            var producers = callWithRetries(
+            var producers = callLeaders(
                     "describe the producers",
-                    () -> admin.describeProducers(names).all());
+                    names,
+                    timeoutMs -> admin.describeProducers(names, new DescribeProducersOptions().timeoutMs(timeoutMs))
+                            .all());
             producers.forEach(
                     (partition, state) -> state.activeProducers().forEach(each -> abort(partition, each, report)));
         }
@@ -301,9 +322,11 @@ final class RestoredCluster {
             int coordinator = producer.coordinatorEpoch().orElse(0);
             var open = new AbortTransactionSpec(
                     partition, producer.producerId(), (short) producer.producerEpoch(), coordinator);
-            callWithRetries(
+            callLeaders(
                     "abort a transaction in " + partition,
-                    () -> admin.abortTransaction(open).all());
+                    List.of(partition),
+                    timeoutMs -> admin.abortTransaction(open, new AbortTransactionOptions().timeoutMs(timeoutMs))
+                            .all());
             report.accept("aborted the transaction from offset " + start.getAsLong() + " of " + partition
                     + ", whose end was not tiered");
         }
@@ -429,6 +452,17 @@ final class RestoredCluster {
 
     private static String acceptRetentionOf(ConfigResource topic) {
         return "accept the saved retention of " + topic.name() + " (--keep-retention skips a topic)";
+    }
+
+    /**
+     * Like {@link #callWithRetries}, for a request that goes to the leaders of some partitions.
+     *
+     * @param request receives its time limit in milliseconds
+     */
+    private <T> T callLeaders(String action, Collection<TopicPartition> partitions, IntFunction<Future<T>> request) {
+        return callWithRetries(
+                action,
+                () -> request.apply(kafka.awaitLeaders(action, partitions).timeoutMs()));
     }
 
     /** Sends a request, and retries retriable errors until the timeout, because the brokers may still be starting. */

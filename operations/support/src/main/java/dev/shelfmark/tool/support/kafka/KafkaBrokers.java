@@ -28,6 +28,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
+import org.apache.kafka.clients.admin.DeleteRecordsOptions;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
@@ -434,8 +435,11 @@ public final class KafkaBrokers implements Brokers {
         Map<TopicPartition, RecordsToDelete> request = new HashMap<>();
         offsets.forEach((partition, offset) ->
                 request.put(new TopicPartition(MetadataTopic.NAME, partition), RecordsToDelete.beforeOffset(offset)));
-        Future<Void> deleted = admin.deleteRecords(request).all();
-        kafka.get("delete records of " + MetadataTopic.NAME, deleted);
+        String action = "delete records of " + MetadataTopic.NAME;
+        int timeoutMs = kafka.awaitLeaders(action, request.keySet()).timeoutMs();
+        Future<Void> deleted = admin.deleteRecords(request, new DeleteRecordsOptions().timeoutMs(timeoutMs))
+                .all();
+        kafka.get(action, deleted);
     }
 
     @Override

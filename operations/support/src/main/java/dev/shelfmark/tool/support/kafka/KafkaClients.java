@@ -1,12 +1,17 @@
 package dev.shelfmark.tool.support.kafka;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -25,9 +31,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -54,6 +60,12 @@ public final class KafkaClients implements AutoCloseable {
 
     static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
+    /** How many partitions a message names, and in which order. */
+    static final int NAMED_PARTITIONS = 10;
+
+    static final Comparator<TopicPartition> BY_NAME =
+            Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
+
     /**
      * The minimum time that a call is given, so that it can succeed even if it is made just before the deadline, or
      * afterwards in order to report what is still missing.
@@ -62,6 +74,8 @@ public final class KafkaClients implements AutoCloseable {
 
     /** After this time the user is told once that the command is waiting for the brokers. */
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final Backoff LEADER_LOOKUPS = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(1));
 
     private final KafkaConnection connection;
     private final Messages notices;
@@ -157,11 +171,17 @@ public final class KafkaClients implements AutoCloseable {
             try {
                 return answer.get(QUIET_NANOS, TimeUnit.NANOSECONDS);
             } catch (TimeoutException e) {
-                noticed = true;
-                notices.line("waiting for the brokers at " + connection.bootstrapServers());
+                noticeWaiting();
             }
         }
         return answer.get(nanosLeft(), TimeUnit.NANOSECONDS);
+    }
+
+    private void noticeWaiting() {
+        if (!noticed) {
+            noticed = true;
+            notices.line("waiting for the brokers at " + connection.bootstrapServers());
+        }
     }
 
     /** Asks the brokers for their cluster's id. */
@@ -213,13 +233,67 @@ public final class KafkaClients implements AutoCloseable {
         return topic -> new TopicInfo(topic, configs.getOrDefault(topic, new Config(List.of())));
     }
 
+    /**
+     * The result of {@link #awaitLeaders}.
+     *
+     * @param partitions the requested partitions, apart from those whose topic has been deleted
+     * @param timeoutMs the time that is left for the request to the leaders
+     */
+    public record Led(Set<TopicPartition> partitions, int timeoutMs) {}
+
+    /**
+     * Waits until all of these partitions have a leader. Call this before a request to their leaders, because Kafka's
+     * admin client looks for a missing leader without any pause, and so sends thousands of requests per second. The
+     * wait and that request share the time limit of one call.
+     *
+     * @param action completes "cannot"
+     * @throws CommandException with a {@linkplain CommandException#isRetriable retriable} cause if the time runs out
+     */
+    public Led awaitLeaders(String action, Collection<TopicPartition> partitions) {
+        Set<String> names = partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet());
+        List<TopicDescription> topics = describe(names);
+        long callNanos = TimeUnit.MILLISECONDS.toNanos(connection.callTimeoutMs());
+        Deadline limit = Deadline.in(Duration.ofNanos(Math.min(callNanos, nanosLeft())));
+        Deadline quiet = Deadline.in(Duration.ofNanos(QUIET_NANOS));
+        for (int attempt = 1; ; attempt++) {
+            Set<TopicPartition> existing = existing(partitions, topics);
+            Set<TopicPartition> leaderless =
+                    Sets.difference(existing, leaders(topics).keySet());
+            if (leaderless.isEmpty()) {
+                return new Led(existing, (int) TimeUnit.NANOSECONDS.toMillis(Math.max(LEAST_NANOS, limit.nanosLeft())));
+            }
+            if (quiet.passed()) {
+                noticeWaiting();
+            }
+            if (limit.passed() || !Backoff.sleep(limit.left(LEADER_LOOKUPS.limit(attempt)))) {
+                throw timedOut(action, "there is no leader for " + Formats.some(leaderless, NAMED_PARTITIONS));
+            }
+            topics = describe(names);
+        }
+    }
+
+    private static Set<TopicPartition> existing(Collection<TopicPartition> partitions, List<TopicDescription> topics) {
+        Set<String> names = topics.stream().map(TopicDescription::name).collect(Collectors.toSet());
+        return partitions.stream()
+                .filter(partition -> names.contains(partition.topic()))
+                .collect(Collectors.toCollection(() -> new TreeSet<>(BY_NAME)));
+    }
+
+    /** Reports a timeout whose cause we know better than {@link #translate} could find out. */
+    private static CommandException timedOut(String action, String why) {
+        return CommandException.kafka(
+                "cannot " + action + ", because " + why, new org.apache.kafka.common.errors.TimeoutException(why));
+    }
+
     /** See {@link Brokers#logRanges}. */
     public Map<TopicPartition, LogRange> logRanges(Set<TopicPartition> partitions) {
-        Map<TopicPartition, ListOffsetsResultInfo> ends = offsets(partitions, OffsetKind.END);
+        // Ask for the starts first, because OffsetKind explains a missing end on the assumption that the leader
+        // answers.
+        Map<TopicPartition, ListOffsetsResultInfo> starts = offsets(partitions, OffsetKind.START);
         Map<TopicPartition, LogRange> ranges = new HashMap<>();
-        offsets(partitions, OffsetKind.START).forEach((partition, start) -> {
-            ListOffsetsResultInfo end = ends.get(partition);
-            if (end != null) {
+        offsets(partitions, OffsetKind.END).forEach((partition, end) -> {
+            ListOffsetsResultInfo start = starts.get(partition);
+            if (start != null) {
                 int epoch = start.leaderEpoch().orElse(-1);
                 ranges.put(partition, new LogRange(start.offset(), epoch, end.offset()));
             }
@@ -232,38 +306,32 @@ public final class KafkaClients implements AutoCloseable {
      * their leaders, and would otherwise keep asking those brokers until it timed out.
      */
     Map<TopicPartition, ListOffsetsResultInfo> offsets(Collection<TopicPartition> partitions, OffsetKind kind) {
-        Set<String> topics = partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet());
-        Set<String> existing =
-                describe(topics).stream().map(TopicDescription::name).collect(Collectors.toSet());
-        Map<TopicPartition, OffsetSpec> request = new HashMap<>();
-        partitions.stream()
-                .filter(each -> existing.contains(each.topic()))
-                .forEach(each -> request.put(each, kind.spec()));
+        Led led = awaitLeaders("list offsets", partitions);
+        ListOffsetsResult answers = admin.listOffsets(
+                Maps.toMap(led.partitions(), partition -> kind.spec()),
+                new ListOffsetsOptions().timeoutMs(led.timeoutMs()));
         Map<TopicPartition, ListOffsetsResultInfo> offsets = new HashMap<>();
-        ListOffsetsResult answers = admin.listOffsets(request);
-        for (TopicPartition partition : request.keySet()) {
-            try {
-                ifExists("list the offsets of " + partition, answers.partitionResult(partition))
-                        .ifPresent(offset -> offsets.put(partition, offset));
-            } catch (CommandException e) {
-                requireSupported(kind, e.getCause());
+        for (TopicPartition partition : led.partitions()) {
+            String action = "list the offsets of " + partition;
+            Future<ListOffsetsResultInfo> answer = answers.partitionResult(partition);
+            Throwable failure = failureOf(action, answer).orElse(null);
+            if (failure == null) {
+                offsets.put(partition, get(action, answer));
+            } else if (!(failure instanceof UnknownTopicOrPartitionException)) {
+                requireSupported(kind, failure);
                 List<TopicDescription> topic = describe(List.of(partition.topic()));
                 if (!topic.isEmpty()) {
-                    throw withLikelyCause(e, kind.whyUnknown(leaders(topic).getOrDefault(partition, -1)));
+                    throw failure instanceof org.apache.kafka.common.errors.TimeoutException
+                            ? timedOut(action, kind.whyUnknown(leaders(topic).getOrDefault(partition, -1)))
+                            : translate(action, failure);
                 }
             }
         }
         return offsets;
     }
 
-    private static CommandException withLikelyCause(CommandException failure, String why) {
-        return failure.getCause() instanceof org.apache.kafka.common.errors.TimeoutException timeout
-                ? CommandException.kafka(failure.getMessage() + ", because " + why, timeout)
-                : failure;
-    }
-
     /** Fails if a leader has not told this kind of offset because it is too old, which is no outage. */
-    void requireSupported(OffsetKind kind, @Nullable Throwable failure) {
+    void requireSupported(OffsetKind kind, Throwable failure) {
         if (kind == OffsetKind.LATEST_TIERED && failure instanceof UnsupportedVersionException) {
             throw CommandException.kafka(
                     "the brokers at " + connection

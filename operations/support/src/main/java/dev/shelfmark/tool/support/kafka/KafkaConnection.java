@@ -57,10 +57,8 @@ public record KafkaConnection(String bootstrapServers, Properties clientProperti
      */
     Map<String, Object> settings() {
         Map<String, Object> settings = new LinkedHashMap<>();
-        int request = number(REQUEST_TIMEOUT, Math.min(REQUEST_TIMEOUT_MS, number(CALL_TIMEOUT, CALL_TIMEOUT_MS)));
-        int call = number(CALL_TIMEOUT, Math.max(CALL_TIMEOUT_MS, request));
-        settings.put(REQUEST_TIMEOUT, request);
-        settings.put(CALL_TIMEOUT, call);
+        settings.put(REQUEST_TIMEOUT, requestTimeoutMs());
+        settings.put(CALL_TIMEOUT, callTimeoutMs());
         clientProperties.stringPropertyNames().forEach(key -> settings.put(key, clientProperties.getProperty(key)));
         // The admin client needs retries even on a healthy cluster, and so does an idempotent producer.
         settings.remove("retries");
@@ -71,6 +69,15 @@ public record KafkaConnection(String bootstrapServers, Properties clientProperti
         // Nobody reads a command's metrics through JMX, and registering them slows down its start.
         settings.putIfAbsent("metric.reporters", "");
         return settings;
+    }
+
+    private int requestTimeoutMs() {
+        return number(REQUEST_TIMEOUT, Math.min(REQUEST_TIMEOUT_MS, number(CALL_TIMEOUT, CALL_TIMEOUT_MS)));
+    }
+
+    /** Returns how long a call may take, with all of its retries. */
+    int callTimeoutMs() {
+        return number(CALL_TIMEOUT, Math.max(CALL_TIMEOUT_MS, requestTimeoutMs()));
     }
 
     Admin admin() {

@@ -5,7 +5,6 @@ import com.google.common.collect.Sets;
 import dev.shelfmark.tool.support.console.Formats;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -26,13 +25,9 @@ import org.apache.kafka.common.TopicPartition;
  */
 public final class TolerantLeaders implements Leaders {
 
-    private static final int NAMED_PARTITIONS = 10;
-    private static final Comparator<TopicPartition> BY_NAME =
-            Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
-
     private final Brokers brokers;
     private final Set<TopicPartition> asked = new HashSet<>();
-    private final Map<TopicPartition, String> whyUnanswered = new TreeMap<>(BY_NAME);
+    private final Map<TopicPartition, String> whyUnanswered = new TreeMap<>(KafkaClients.BY_NAME);
 
     public TolerantLeaders(Brokers brokers) {
         this.brokers = brokers;
@@ -143,7 +138,8 @@ public final class TolerantLeaders implements Leaders {
                 .forEach((partition, why) -> byCause.computeIfAbsent(why, unused -> new ArrayList<>())
                         .add(partition));
         return byCause.entrySet().stream()
-                .map(cause -> Formats.some(cause.getValue(), NAMED_PARTITIONS) + ", because " + cause.getKey())
+                .map(cause ->
+                        Formats.some(cause.getValue(), KafkaClients.NAMED_PARTITIONS) + ", because " + cause.getKey())
                 .toList();
     }
 }

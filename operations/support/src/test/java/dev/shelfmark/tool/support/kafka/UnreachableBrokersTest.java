@@ -172,14 +172,14 @@ class UnreachableBrokersTest {
     @Test
     @Timeout(60)
     void anAdvertisedAddressThatCannotBeReachedIsNamed() throws IOException {
-        try (AdvertisingBroker broker = new AdvertisingBroker("kafka-0.kafka.invalid", 9092);
+        try (BrokerStandIn broker = new BrokerStandIn("kafka-0.kafka.invalid");
                 KafkaBrokers brokers =
                         new KafkaBrokers(new KafkaConnection(broker.address(), new Properties()), line -> {})) {
             brokers.endBy(Deadline.in(Duration.ofSeconds(2)));
 
             assertThat(catchThrowableOfType(CommandException.class, brokers::clusterId))
-                    .hasMessageStartingWith("the brokers at " + broker.address()
-                            + " answer, but they advertise kafka-0.kafka.invalid:9092")
+                    .hasMessageStartingWith(
+                            "the brokers at " + broker.address() + " answer, but they advertise kafka-0.kafka.invalid:")
                     .hasCauseInstanceOf(TimeoutException.class);
         }
     }

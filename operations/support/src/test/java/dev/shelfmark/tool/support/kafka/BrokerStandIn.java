@@ -1,0 +1,223 @@
+package dev.shelfmark.tool.support.kafka;
+
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.Multiset;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.DescribeAclsResponseData;
+import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
+import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicResponse;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.ApiVersionsResponse;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.requests.RequestUtils;
+import org.apache.kafka.common.requests.ResponseHeader;
+
+/**
+ * Answers Kafka's real admin client as broker 1 of a cluster without groups would, and counts the requests. Every log
+ * reaches from {@link #START} to {@link #END}.
+ */
+public final class BrokerStandIn implements AutoCloseable {
+
+    public static final int NO_LEADER = -1;
+
+    /** A broker that accepts connections, but never answers. */
+    public static final int FROZEN = 2;
+
+    public static final long START = 150;
+    public static final long END = 200;
+
+    /** The leader of each partition, by topic. */
+    public final Map<String, List<Integer>> leaders = new ConcurrentHashMap<>();
+
+    /** The topics that the client may not describe. */
+    public final Set<String> hidden = ConcurrentHashMap.newKeySet();
+
+    public final Multiset<ApiKeys> requests = ConcurrentHashMultiset.create();
+
+    /** The time limit of each request for offsets. */
+    public final List<Integer> timeoutsMs = new CopyOnWriteArrayList<>();
+
+    /** Runs after a request has been counted, and before it is answered. */
+    public volatile Consumer<ApiKeys> onRequest = request -> {};
+
+    /** Whether the broker holds back the end of its logs, as a new leader does below {@code min.insync.replicas}. */
+    public volatile boolean withholdsEnds;
+
+    public volatile String clusterId = "c";
+
+    private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    private final ServerSocket frozen = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    private final MetadataResponseBroker advertised = new MetadataResponseBroker().setNodeId(1);
+
+    private final Map<ApiKeys, Function<AbstractRequest, ApiMessage>> answers = Map.of(
+            ApiKeys.API_VERSIONS, request -> versions(),
+            ApiKeys.METADATA, request -> metadata((MetadataRequest) request),
+            ApiKeys.LIST_OFFSETS, request -> offsets((ListOffsetsRequestData) request.data()),
+            ApiKeys.DESCRIBE_CONFIGS, request -> settings((DescribeConfigsRequestData) request.data()),
+            ApiKeys.DESCRIBE_ACLS, request -> new DescribeAclsResponseData(),
+            ApiKeys.DESCRIBE_CLIENT_QUOTAS, request -> new DescribeClientQuotasResponseData(),
+            ApiKeys.LIST_GROUPS, request -> new ListGroupsResponseData(),
+            ApiKeys.FIND_COORDINATOR, request -> refusal(request, Errors.COORDINATOR_NOT_AVAILABLE));
+
+    public BrokerStandIn() throws IOException {
+        this("127.0.0.1");
+    }
+
+    /** Creates a broker that sends its clients on to this host. */
+    BrokerStandIn(String host) throws IOException {
+        advertised.setHost(host).setPort(server.getLocalPort());
+        new Thread(this::accept).start();
+    }
+
+    public String address() {
+        return "127.0.0.1:" + server.getLocalPort();
+    }
+
+    private void accept() {
+        try (Socket client = server.accept()) {
+            new Thread(this::accept).start();
+            client.setTcpNoDelay(true);
+            DataInputStream in = new DataInputStream(client.getInputStream());
+            DataOutputStream out = new DataOutputStream(client.getOutputStream());
+            while (true) {
+                ByteBuffer response = answer(ByteBuffer.wrap(in.readNBytes(in.readInt())));
+                out.writeInt(response.remaining());
+                out.write(response.array(), 0, response.remaining());
+            }
+        } catch (IOException closed) {
+            // The client has hung up, or the test is over.
+        }
+    }
+
+    private ByteBuffer answer(ByteBuffer bytes) {
+        RequestHeader asked = RequestHeader.parse(bytes);
+        AbstractRequest request =
+                AbstractRequest.parseRequest(asked.apiKey(), asked.apiVersion(), new ByteBufferAccessor(bytes)).request;
+        requests.add(asked.apiKey());
+        onRequest.accept(asked.apiKey());
+        ApiMessage body = Objects.requireNonNull(answers.get(asked.apiKey())).apply(request);
+        ResponseHeader header = asked.toResponseHeader();
+        return RequestUtils.serialize(header.data(), header.headerVersion(), body, asked.apiVersion());
+    }
+
+    private static ApiMessage refusal(AbstractRequest request, Errors error) {
+        return request.getErrorResponse(error.exception()).data();
+    }
+
+    private ApiMessage versions() {
+        ApiVersionsResponseData versions = new ApiVersionsResponseData();
+        answers.keySet().forEach(key -> versions.apiKeys().add(ApiVersionsResponse.toApiVersion(key)));
+        return versions;
+    }
+
+    private ApiMessage metadata(MetadataRequest request) {
+        MetadataResponseData metadata = new MetadataResponseData().setClusterId(clusterId);
+        metadata.brokers().add(advertised.duplicate());
+        if (leaders.values().stream().anyMatch(ofTopic -> ofTopic.contains(FROZEN))) {
+            metadata.brokers().add(advertised.duplicate().setNodeId(FROZEN).setPort(frozen.getLocalPort()));
+        }
+        Collection<String> names = request.isAllTopics() ? leaders.keySet() : request.topics();
+        names.stream()
+                .filter(name -> !(request.isAllTopics() && hidden.contains(name)))
+                .forEach(name -> metadata.topics().add(topic(name)));
+        return metadata;
+    }
+
+    private MetadataResponseTopic topic(String name) {
+        MetadataResponseTopic topic = new MetadataResponseTopic().setName(name);
+        List<Integer> ofTopic = leaders.get(name);
+        if (hidden.contains(name)) {
+            return topic.setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code());
+        }
+        if (ofTopic == null) {
+            return topic.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
+        }
+        for (int leader : ofTopic) {
+            topic.partitions()
+                    .add(new MetadataResponsePartition()
+                            .setPartitionIndex(topic.partitions().size())
+                            .setErrorCode((leader == NO_LEADER ? Errors.LEADER_NOT_AVAILABLE : Errors.NONE).code())
+                            .setLeaderId(leader)
+                            .setReplicaNodes(List.of(1)));
+        }
+        return topic.setTopicId(new Uuid(1, name.hashCode())).setIsInternal(Topic.isInternal(name));
+    }
+
+    private ApiMessage offsets(ListOffsetsRequestData request) {
+        timeoutsMs.add(request.timeoutMs());
+        ListOffsetsResponseData offsets = new ListOffsetsResponseData();
+        request.topics()
+                .forEach(topic -> offsets.topics()
+                        .add(new ListOffsetsTopicResponse()
+                                .setName(topic.name())
+                                .setPartitions(topic.partitions().stream()
+                                        .map(asked ->
+                                                offset(asked.timestamp()).setPartitionIndex(asked.partitionIndex()))
+                                        .toList())));
+        return offsets;
+    }
+
+    private ListOffsetsPartitionResponse offset(long timestamp) {
+        ListOffsetsPartitionResponse answer = new ListOffsetsPartitionResponse();
+        if (timestamp != ListOffsetsRequest.LATEST_TIMESTAMP) {
+            return answer.setOffset(START);
+        }
+        return withholdsEnds ? answer.setErrorCode(Errors.OFFSET_NOT_AVAILABLE.code()) : answer.setOffset(END);
+    }
+
+    private static ApiMessage settings(DescribeConfigsRequestData request) {
+        var setting = new DescribeConfigsResourceResult()
+                .setName("cleanup.policy")
+                .setValue("delete")
+                .setConfigSource((byte) 1);
+        return new DescribeConfigsResponseData()
+                .setResults(request.resources().stream()
+                        .map(resource -> new DescribeConfigsResult()
+                                .setResourceType(resource.resourceType())
+                                .setResourceName(resource.resourceName())
+                                .setConfigs(List.of(setting)))
+                        .toList());
+    }
+
+    @Override
+    public void close() throws IOException {
+        server.close();
+        frozen.close();
+    }
+}
