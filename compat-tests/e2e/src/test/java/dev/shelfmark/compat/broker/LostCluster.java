@@ -104,8 +104,7 @@ final class LostCluster {
         for (Broker node : cluster.nodes()) {
             String command = command(Step.COPY)
                     // The brokers of a test run as the test's own user.
-                    .replace("sudo ", "")
-                    .replace(" kafka: ", " $(id -u):$(id -g) ")
+                    .replace("sudo -u kafka ", "")
                     .replace("node-1", "node-" + node.id())
                     .replace("/var/lib/kafka", "'" + Files.createDirectories(node.data()) + "'");
             Process copy = new ProcessBuilder("sh", "-c", command)

@@ -16,7 +16,9 @@ import dev.shelfmark.tool.support.kafka.TolerantLeaders;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +26,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -74,7 +77,8 @@ public final class BackupSettingsCommand implements Runnable {
             names = "--file",
             required = true,
             paramLabel = "FILE",
-            description = "The file to write. An earlier backup of the same cluster is replaced atomically.")
+            description =
+                    "The file to write. An earlier backup of the same cluster is replaced atomically. If an outage leaves the new backup incomplete, it goes to FILE.incomplete instead, and the command exits with 1.")
     private Path file = Path.of("");
 
     @Option(
@@ -88,31 +92,53 @@ public final class BackupSettingsCommand implements Runnable {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
+    private boolean isIncomplete;
+
     @Override
     public void run() {
         ResultFile result = new ResultFile("--file", file);
         KafkaConnection connection = brokers.required();
-        Messages err = spec.commandLine().getErr()::println;
-        try (KafkaClients kafka = new KafkaClients(connection, err);
+        try (KafkaClients kafka = new KafkaClients(connection, err());
                 Brokers cluster = ToolContext.of(spec).brokers().connect(connection)) {
-            // We do without some offsets rather than fail, because a cluster in trouble needs its backup most.
-            TolerantLeaders leaders = new TolerantLeaders(cluster);
             SettingsBackup backup = new SettingsBackup(
                     JsonFile.VERSION,
                     kafka.clusterId(),
                     connection.bootstrapServers(),
                     ToolContext.of(spec).clock().millis(),
-                    topics(kafka, leaders),
+                    // We do without some offsets rather than fail, because a cluster in trouble needs its backup most.
+                    topics(kafka, new TolerantLeaders(cluster)),
                     acls(kafka),
                     quotas(kafka),
                     groups(kafka));
             requireReplaceable(file, backup);
+            if (isIncomplete) {
+                Path aside = saveAside(backup);
+                throw CommandException.refused("the backup is incomplete, so it was saved in " + aside
+                        + " instead of " + file + backup.counts() + ". Run the command again when those partitions are"
+                        + " back (docs/guides/restore.md#a-backup-during-an-outage)");
+            }
             JsonFile.write(result, backup);
-            leaders.explain(all -> true).forEach(why -> err.warning("the backup lacks offsets of " + why));
             spec.commandLine()
                     .getOut()
                     .println("saved cluster " + backup.clusterId() + " in " + file + backup.counts());
         }
+    }
+
+    private Messages err() {
+        return spec.commandLine().getErr()::println;
+    }
+
+    /** Reports something without which a restore would bring back deleted records, or lose the position of a group. */
+    private void reportMissing(String what) {
+        isIncomplete = true;
+        err().warning("the backup lacks " + what);
+    }
+
+    private Path saveAside(SettingsBackup backup) {
+        ResultFile aside = new ResultFile("--file", Path.of(file + ".incomplete"));
+        requireReplaceable(aside.file(), backup);
+        JsonFile.write(aside, backup);
+        return aside.file();
     }
 
     /**
@@ -124,7 +150,7 @@ public final class BackupSettingsCommand implements Runnable {
         if (file.toFile().length() == 0) {
             return;
         }
-        SettingsBackup saved = JsonFile.read(file, SettingsBackup.class, "backup");
+        SettingsBackup saved = JsonFile.read(file, SettingsBackup.class, "backup-settings");
         if (!saved.clusterId().equals(next.clusterId())) {
             throw CommandException.refused(
                     file + " is the backup of cluster " + saved.clusterId() + ", but the brokers belong to cluster "
@@ -166,8 +192,7 @@ public final class BackupSettingsCommand implements Runnable {
     }
 
     /** Keeps a known start even if the end is unknown, or a restore would bring back records that were deleted. */
-    private static Map<TopicPartition, SettingsBackup.Log> logs(
-            TolerantLeaders leaders, List<TopicDescription> topics) {
+    private Map<TopicPartition, SettingsBackup.Log> logs(TolerantLeaders leaders, List<TopicDescription> topics) {
         Set<TopicPartition> partitions = topics.stream()
                 .flatMap(topic -> KafkaClients.partitions(topic).stream())
                 .collect(Collectors.toSet());
@@ -179,6 +204,9 @@ public final class BackupSettingsCommand implements Runnable {
                         range.start() < 0
                                 ? SettingsBackup.Log.withoutEnd(Math.max(0, starts.getOrDefault(partition, 0L)))
                                 : new SettingsBackup.Log(range.start(), range.end())));
+        Predicate<TopicPartition> hasStart = partition -> starts.getOrDefault(partition, -1L) >= 0;
+        leaders.explain(hasStart).forEach(why -> err().warning("the backup lacks offsets of " + why));
+        leaders.explain(hasStart.negate()).forEach(why -> reportMissing("the log start offset of " + why));
         return logs;
     }
 
@@ -253,15 +281,30 @@ public final class BackupSettingsCommand implements Runnable {
                 .toList();
     }
 
-    private static Map<String, List<SettingsBackup.Position>> groups(KafkaClients kafka) {
-        List<String> ids = kafka
-                .get("list the groups", kafka.admin().listGroups().all())
-                .stream()
+    /** Looks at the groups' partitions before and after the listing, because a leader may come or go meanwhile. */
+    private List<String> groupIds(KafkaClients kafka) {
+        OffsetsTopic before = OffsetsTopic.describe(kafka);
+        Collection<GroupListing> listed =
+                kafka.get("list the groups", kafka.admin().listGroups().all());
+        Set<TopicPartition> leaderless = new LinkedHashSet<>(before.leaderless());
+        leaderless.addAll(OffsetsTopic.describe(kafka).leaderless());
+        if (!leaderless.isEmpty()) {
+            reportMissing(
+                    "any groups that are stored in " + Planner.listSome(leaderless) + ", because there is no leader");
+        }
+        if (before.isHidden()) {
+            err().warning("this login may not describe " + OffsetsTopic.NAME
+                    + ", so the command cannot tell whether an outage is hiding groups. " + Acls.ADVICE);
+        }
+        return listed.stream()
                 .filter(group -> !group.type().equals(Optional.of(GroupType.SHARE)))
                 .map(GroupListing::groupId)
                 .toList();
+    }
+
+    private Map<String, List<SettingsBackup.Position>> groups(KafkaClients kafka) {
         Map<String, List<SettingsBackup.Position>> groups = new TreeMap<>();
-        for (List<String> batch : Iterables.partition(ids, KafkaClients.PER_REQUEST)) {
+        for (List<String> batch : Iterables.partition(groupIds(kafka), KafkaClients.PER_REQUEST)) {
             var asked = batch.stream().collect(Collectors.toMap(id -> id, id -> new ListConsumerGroupOffsetsSpec()));
             kafka.get(
                             "read the groups' offsets",

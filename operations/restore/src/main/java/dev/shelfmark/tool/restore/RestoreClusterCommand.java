@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -221,7 +222,7 @@ public final class RestoreClusterCommand extends ToolCommand {
         if (backupFile == null) {
             return SettingsBackup.NONE;
         }
-        SettingsBackup backup = JsonFile.read(backupFile, SettingsBackup.class, "backup");
+        SettingsBackup backup = JsonFile.read(backupFile, SettingsBackup.class, "backup-settings");
         if (!backup.clusterId().equals(clusterId)) {
             throw CommandException.usage(backupFile + " is the backup of cluster " + backup.clusterId() + ", not of "
                     + clusterId + "; correct --cluster or --settings-backup");
@@ -263,6 +264,12 @@ public final class RestoreClusterCommand extends ToolCommand {
                         : "offsets and settings that changed after the backup of "
                                 + Instant.ofEpochMilli(backup.takenAtMs())));
         proposal.notes().forEach(err()::println);
+        List<TopicPartition> unknownStarts = backup.unknownStarts(plan);
+        if (!unknownStarts.isEmpty()) {
+            err().warning("the backup may lack the log start offset of " + Planner.listSome(unknownStarts)
+                    + ", so records that were deleted with kafka-delete-records.sh can come back. Consider an earlier"
+                    + " backup (docs/guides/restore.md#a-backup-during-an-outage)");
+        }
         if (!proposal.gaps().isEmpty()) {
             err().println("gaps at which consumers will get stuck: " + Planner.listSome(proposal.gaps()));
         }

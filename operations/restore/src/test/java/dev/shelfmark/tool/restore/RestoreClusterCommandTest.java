@@ -311,6 +311,21 @@ class RestoreClusterCommandTest {
         run(backupOfPayments(SettingsBackup.Log.UNKNOWN)).exits(0);
     }
 
+    @Test
+    void thePlanWarnsOfTheLogStartsThatTheBackupLacks() {
+        tier(Shell.CLUSTER, "payments", 0);
+        String backup = backupOfPayments(
+                SettingsBackup.Log.UNKNOWN, SettingsBackup.Log.withoutEnd(5), new SettingsBackup.Log(0, 0));
+
+        assertThat(run(backup).exits(0).warnings())
+                .filteredOn(warning -> warning.contains("payments"))
+                .singleElement()
+                .asString()
+                .contains("log start offset of payments-0, so");
+        assertThat(run(backup, "--exclude=payments").exits(0).warnings())
+                .noneMatch(warning -> warning.contains("payments"));
+    }
+
     @ParameterizedTest
     @CsvSource({
         "COPY_SEGMENT_FINISHED DELETE_SEGMENT_STARTED, 0",
