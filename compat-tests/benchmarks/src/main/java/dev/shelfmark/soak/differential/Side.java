@@ -134,9 +134,6 @@ final class Side implements AutoCloseable {
                 .twoLogDirectories()
                 // On a busy machine, shorter limits would cause faults that are not in the script.
                 .nodeConfig("broker.session.timeout.ms", "12000")
-                // Not set for each topic, because a broker cannot start if it finds an index that is larger than the
-                // setting.
-                .brokerConfig("log.index.size.max.bytes", "1024")
                 .brokerConfig("remote.fetch.max.wait.ms", "10000")
                 .brokerConfig("remote.log.manager.task.interval.ms", "1000")
                 // Kafka's default is likewise twice the interval of the tasks.
