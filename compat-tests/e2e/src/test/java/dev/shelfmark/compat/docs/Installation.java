@@ -126,6 +126,7 @@ final class Installation implements AutoCloseable {
         String address = server.host() + ":" + port;
         String here = commands.replaceAll("db\\.example\\.com(:5432)?", address)
                 .replace("new.example.com/kafka", address + "/moved")
+                .replace("/etc/shelfmark.password", "staged.password")
                 .replaceAll("sudo |-o kafka |/etc/kafka/", "")
                 .replaceAll(" (?=/opt/|/usr/bin/|/etc/shelfmark/)", " ~/machine");
         // Without a terminal, psql reads a new password from its input.
