@@ -267,8 +267,8 @@ public final class RestoreClusterCommand extends ToolCommand {
         List<TopicPartition> unknownStarts = backup.unknownStarts(plan);
         if (!unknownStarts.isEmpty()) {
             err().warning("the backup may lack the log start offset of " + Planner.listSome(unknownStarts)
-                    + ", so records that were deleted with kafka-delete-records.sh can come back. Consider an earlier"
-                    + " backup (docs/guides/restore.md#a-backup-during-an-outage)");
+                    + ", so a restored log can start too early, and bring back deleted records that are still in the"
+                    + " bucket (docs/guides/restore.md#choose-between-the-two-files)");
         }
         if (!proposal.gaps().isEmpty()) {
             err().println("gaps at which consumers will get stuck: " + Planner.listSome(proposal.gaps()));
@@ -281,8 +281,8 @@ public final class RestoreClusterCommand extends ToolCommand {
 
     private void showNextSteps(Plan plan, List<Node> nodes) {
         err().println("tiered storage is paused in cluster " + clusterId + ", and the new cluster is "
-                + plan.clusterId() + ". Copy the following into empty directories, including hidden files, and make"
-                + " Kafka's user the owner of the copies:");
+                + plan.clusterId() + ". As Kafka's user, copy the following into empty directories, including hidden"
+                + " files (docs/guides/restore.md):");
         for (Node node : nodes) {
             for (String directory : node.directories()) {
                 err().println("  " + node.written(to, directory) + "/. to " + directory + " on node " + node.id());

@@ -19,6 +19,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiPredicate;
@@ -264,7 +265,8 @@ final class RestoredCluster {
     }
 
     private int commitOffsets(BiPredicate<OffsetAndMetadata, OffsetAndMetadata> keepPresent) {
-        OffsetsTopic offsetsTopic = OffsetsTopic.describe(kafka);
+        OffsetsTopic offsetsTopic = callWithRetries(
+                "describe " + OffsetsTopic.NAME, () -> CompletableFuture.completedFuture(OffsetsTopic.describe(kafka)));
         int changed = 0;
         for (var group : plan.groups().entrySet()) {
             String id = group.getKey();
