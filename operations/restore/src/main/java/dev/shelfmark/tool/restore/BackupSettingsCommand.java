@@ -78,7 +78,8 @@ public final class BackupSettingsCommand implements Runnable {
             required = true,
             paramLabel = "FILE",
             description =
-                    "The file to write. An earlier backup of the same cluster is replaced atomically. If an outage leaves the new backup incomplete, it goes to FILE.incomplete instead, and the command exits with 1.")
+                    "The file to write. An earlier backup of the same cluster is replaced atomically. If an outage"
+                            + " leaves the new backup incomplete, it goes to FILE.incomplete instead, and the command exits with 1.")
     private Path file = Path.of("");
 
     @Option(
@@ -114,7 +115,7 @@ public final class BackupSettingsCommand implements Runnable {
             if (isIncomplete) {
                 Path aside = saveAside(backup);
                 throw CommandException.refused("the backup is incomplete, so it was saved in " + aside
-                        + " instead of " + file + backup.counts() + ". Run the command again when those partitions are"
+                        + backup.counts() + " instead of " + file + ". Run the command again when those partitions are"
                         + " back (docs/guides/restore.md#a-backup-during-an-outage)");
             }
             JsonFile.write(result, backup);
