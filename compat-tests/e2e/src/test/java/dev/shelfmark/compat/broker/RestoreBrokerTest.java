@@ -447,6 +447,21 @@ class RestoreBrokerTest {
     }
 
     @Test
+    void applicationsReceiveEveryRestoredRecordAndKeepTheirSettings() throws Exception {
+        SkippedBackEnds.abortIfNamed("postgres");
+        try (JdbcCatalogue catalogue = JdbcCatalogue.start();
+                TestCluster cluster = LostCluster.builder(catalogue)
+                        .brokers(2)
+                        .brokerConfig(ApplicationsDrill.BROKER_FILE)
+                        .startAfter(catalogue::register)) {
+            ApplicationsDrill drill = new ApplicationsDrill(cluster, catalogue);
+            drill.runUntilTheLoss();
+            drill.restore();
+            drill.compare();
+        }
+    }
+
+    @Test
     void aRestoreOnDynamoDbSurvivesOperatorMistakesAndTheOldBroker() throws Exception {
         SkippedBackEnds.abortIfNamed("dynamodb");
         try (DynamoDbCatalogue catalogue = DynamoDbCatalogue.start();
@@ -549,7 +564,7 @@ class RestoreBrokerTest {
                 new AccessControlEntry("User:" + user, "*", operation, AclPermissionType.ALLOW));
     }
 
-    private static TopicSpec topic(String name, Integer... replicas) {
+    static TopicSpec topic(String name, Integer... replicas) {
         return TopicSpec.named(name, replicas).with("internal.segment.bytes", "65536");
     }
 
@@ -613,7 +628,7 @@ class RestoreBrokerTest {
         }
     }
 
-    private static KafkaProducer<String, String> producer(Map<String, String> client, Map<String, Object> more) {
+    static KafkaProducer<String, String> producer(Map<String, String> client, Map<String, Object> more) {
         Map<String, Object> settings = new HashMap<>(client);
         // One request at a time: a leader that is not ready for the first batch would take the second.
         settings.put("max.in.flight.requests.per.connection", 1);
@@ -623,7 +638,7 @@ class RestoreBrokerTest {
     }
 
     /** Writes with a new producer, and returns the first record's offset. */
-    private static long write(Map<String, String> client, TopicPartition partition, int count) throws Exception {
+    static long write(Map<String, String> client, TopicPartition partition, int count) throws Exception {
         try (var producer = producer(client, Map.of())) {
             return send(producer, partition, count);
         }
@@ -648,7 +663,7 @@ class RestoreBrokerTest {
         return answers.get(0).get().offset();
     }
 
-    private static KafkaConsumer<String, String> consumer(Map<String, String> client, Map<String, Object> more) {
+    static KafkaConsumer<String, String> consumer(Map<String, String> client, Map<String, Object> more) {
         Map<String, Object> settings = new HashMap<>(client);
         settings.put("auto.offset.reset", "none");
         settings.put("enable.auto.commit", false);

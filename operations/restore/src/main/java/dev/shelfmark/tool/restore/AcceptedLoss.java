@@ -27,7 +27,7 @@ enum AcceptedLoss {
         if (this == NONE && !proposal.missingStarts().isEmpty()) {
             throw CommandException.refused("no segment holds " + Planner.listSome(proposal.missingStarts())
                     + ", and the saved retention does not explain their absence. If their objects are archived or missing, restore them and run 'shelfmark repair' with the bucket."
-                    + " If they were deleted on purpose since the backup, add --accept-later-start");
+                    + " If they were deleted on purpose, add --accept-later-start");
         }
     }
 }

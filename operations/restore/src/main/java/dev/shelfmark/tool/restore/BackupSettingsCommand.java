@@ -60,11 +60,20 @@ import picocli.CommandLine.Spec;
         footer = {"", "Example:", "  shelfmark backup-settings --file settings.json"})
 public final class BackupSettingsCommand implements Runnable {
     /**
-     * The settings that decide when records are deleted. We save them even if a topic inherits them, because the new
-     * brokers may have different defaults.
+     * The settings that decide which records a topic accepts, which time they get, and when they are deleted. We save
+     * them even if a topic inherits them, because the new cluster may have different defaults.
      */
-    private static final Set<String> DELETING =
-            Set.of("cleanup.policy", "retention.ms", "retention.bytes", "local.retention.ms", "local.retention.bytes");
+    private static final Set<String> ALWAYS_SAVED = Set.of(
+            "min.insync.replicas",
+            "max.message.bytes",
+            "message.timestamp.type",
+            "cleanup.policy",
+            "retention.ms",
+            "retention.bytes",
+            "local.retention.ms",
+            "local.retention.bytes",
+            "delete.retention.ms",
+            "min.compaction.lag.ms");
 
     /** Not used directly, but the other mixins read the configuration file through this option. */
     @Mixin
@@ -101,16 +110,20 @@ public final class BackupSettingsCommand implements Runnable {
         KafkaConnection connection = brokers.required();
         try (KafkaClients kafka = new KafkaClients(connection, err());
                 Brokers cluster = ToolContext.of(spec).brokers().connect(connection)) {
+            String clusterId = kafka.clusterId();
+            long takenAtMs = ToolContext.of(spec).clock().millis();
+            // Groups come first, because an application skips records if its position is newer than its saved state.
+            Map<String, List<SettingsBackup.Position>> groups = groups(kafka);
             SettingsBackup backup = new SettingsBackup(
                     JsonFile.VERSION,
-                    kafka.clusterId(),
+                    clusterId,
                     connection.bootstrapServers(),
-                    ToolContext.of(spec).clock().millis(),
+                    takenAtMs,
                     // We do without some offsets rather than fail, because a cluster in trouble needs its backup most.
                     topics(kafka, new TolerantLeaders(cluster)),
                     acls(kafka),
                     quotas(kafka),
-                    groups(kafka));
+                    groups);
             requireReplaceable(file, backup);
             if (isIncomplete) {
                 Path aside = saveAside(backup);
@@ -155,7 +168,8 @@ public final class BackupSettingsCommand implements Runnable {
         if (!saved.clusterId().equals(next.clusterId())) {
             throw CommandException.refused(
                     file + " is the backup of cluster " + saved.clusterId() + ", but the brokers belong to cluster "
-                            + next.clusterId() + ". Move the file away, or choose another file name");
+                            + next.clusterId()
+                            + ". Move the file away, together with any .incomplete file of that cluster, or choose another file name");
         }
         Set<String> ids = saved.topics().stream().map(SettingsBackup.Topic::id).collect(Collectors.toSet());
         if (!ids.isEmpty() && next.topics().stream().noneMatch(topic -> ids.contains(topic.id()))) {
@@ -187,7 +201,7 @@ public final class BackupSettingsCommand implements Runnable {
                 throw CommandException.kafka(
                         "the topic " + topic.name() + " is being created or deleted; try again", null);
             }
-            topics.add(topic(topic, info, logs, records(kafka, topic, info)));
+            topics.add(topic(topic, info, logs, records(kafka, topic, info, logs)));
         }
         return topics;
     }
@@ -211,7 +225,8 @@ public final class BackupSettingsCommand implements Runnable {
         return logs;
     }
 
-    private List<SettingsBackup.SavedRecord> records(KafkaClients kafka, TopicDescription topic, TopicInfo info) {
+    private List<SettingsBackup.SavedRecord> records(
+            KafkaClients kafka, TopicDescription topic, TopicInfo info, Map<TopicPartition, SettingsBackup.Log> logs) {
         if (!saveRecords.contains(topic.name())) {
             return List.of();
         }
@@ -220,7 +235,14 @@ public final class BackupSettingsCommand implements Runnable {
                     + " is not compacted, but only the latest record for each key would be saved. Enable"
                     + " tiering for the topic instead");
         }
-        return CompactedRecords.read(kafka, topic.name(), KafkaClients.partitions(topic));
+        return CompactedRecords.read(kafka, topic.name(), KafkaClients.partitions(topic), (partition, stableEnd) -> {
+            // The log's end was read first, so records that were written in the meantime cause no warning.
+            if (stableEnd
+                    < logs.getOrDefault(partition, SettingsBackup.Log.UNKNOWN).end()) {
+                err().warning("the backup lacks the records of " + partition + " from offset " + stableEnd
+                        + " on, because an open transaction hides them. A backup after its end will have them");
+            }
+        });
     }
 
     private static SettingsBackup.Topic topic(
@@ -247,14 +269,14 @@ public final class BackupSettingsCommand implements Runnable {
         return config.entries().stream()
                 .filter(entry -> entry.source() != ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
                 .map(ConfigEntry::name)
-                .filter(DELETING::contains)
+                .filter(ALWAYS_SAVED::contains)
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
     private static Map<String, String> settings(Config config) {
         return config.entries().stream()
                 .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG
-                        || DELETING.contains(entry.name()))
+                        || ALWAYS_SAVED.contains(entry.name()))
                 .filter(entry -> entry.value() != null)
                 .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
     }
@@ -297,8 +319,18 @@ public final class BackupSettingsCommand implements Runnable {
             err().warning("this login may not describe " + OffsetsTopic.NAME
                     + ", so the command cannot tell whether an outage is hiding groups. " + Acls.ADVICE);
         }
+        Predicate<GroupListing> isShare = group -> group.type().equals(Optional.of(GroupType.SHARE));
+        List<String> shareGroups = listed.stream()
+                .filter(isShare)
+                .map(GroupListing::groupId)
+                .sorted()
+                .toList();
+        if (!shareGroups.isEmpty()) {
+            err().warning("share groups are not saved, so after a restore they would skip the restored records: "
+                    + Planner.listSome(shareGroups) + " (docs/guides/restore.md#what-comes-back)");
+        }
         return listed.stream()
-                .filter(group -> !group.type().equals(Optional.of(GroupType.SHARE)))
+                .filter(isShare.negate())
                 .map(GroupListing::groupId)
                 .toList();
     }

@@ -4,6 +4,7 @@ import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.KafkaClients;
+import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,12 +16,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.jspecify.annotations.Nullable;
@@ -57,11 +61,17 @@ final class CompactedRecords {
     /**
      * Reads a topic's partitions up to their current end offsets, and returns the latest committed record for each key.
      *
+     * @param stableEnds receives the offset up to which each partition was read, which is the start of the oldest open
+     *     transaction if there is one
      * @throws CommandException if the records cannot all be read, or are too large
      */
-    static List<SettingsBackup.SavedRecord> read(KafkaClients kafka, String topic, List<TopicPartition> partitions) {
+    static List<SettingsBackup.SavedRecord> read(
+            KafkaClients kafka,
+            String topic,
+            List<TopicPartition> partitions,
+            BiConsumer<TopicPartition, Long> stableEnds) {
         CompactedRecords records = new CompactedRecords(topic);
-        forEachRecord(kafka, topic, partitions, records::add);
+        forEachRecord(kafka, topic, partitions, records::add).forEach(stableEnds);
         return records.toList();
     }
 
@@ -93,26 +103,56 @@ final class CompactedRecords {
 
     /** Writes a topic's saved records. This is safe to repeat, because only the latest record for each key matters. */
     static void write(KafkaClients kafka, Plan.Topic topic) {
+        requireYoungEnough(topic, kafka.settings(List.of(topic.name())).apply(topic.name()));
+        try {
+            write(kafka, topic, "none");
+        } catch (CommandException e) {
+            if (!(e.getCause() instanceof RecordTooLargeException)) {
+                throw e;
+            }
+            // The topic may have accepted a record only because it was compressed. We do not always compress, because
+            // that makes other records slightly larger.
+            write(kafka, topic, "zstd");
+        }
+    }
+
+    private static void write(KafkaClients kafka, Plan.Topic topic, String compression) {
         kafka.produce(
                 "write the saved records of " + topic.name(),
+                Map.of("compression.type", compression, "max.request.size", 2 * MAX_BYTES),
                 topic.records().stream()
                         .map(saved -> toProducerRecord(topic.name(), saved))
                         .toList());
     }
 
-    private static void forEachRecord(
+    /** Names the setting by which the brokers would reject an old record, because their own error does not. */
+    private static void requireYoungEnough(Plan.Topic topic, TopicInfo settings) {
+        long maxAgeMs = settings.maxRecordAgeMs();
+        long oldestAllowed = System.currentTimeMillis() - maxAgeMs;
+        if (topic.records().stream()
+                .anyMatch(saved -> saved.timestampMs() >= 0 && saved.timestampMs() < oldestAllowed)) {
+            throw CommandException.refused("some saved records of " + topic.name() + " are older than its "
+                    + TopicConfig.MESSAGE_TIMESTAMP_BEFORE_MAX_MS_CONFIG + "=" + maxAgeMs + " allows. Set that to "
+                    + Long.MAX_VALUE + " for the topic, run this again, and then set it back");
+        }
+    }
+
+    /** Returns the offset up to which each partition was read. */
+    private static Map<TopicPartition, Long> forEachRecord(
             KafkaClients kafka,
             String topic,
             List<TopicPartition> partitions,
             Consumer<ConsumerRecord<byte[], byte[]>> action) {
+        Map<TopicPartition, Long> ends = new LinkedHashMap<>();
         kafka.consume("serve the records of " + topic, Map.of("isolation.level", "read_committed"), consumer -> {
             for (TopicPartition partition : partitions) {
-                readToEnd(consumer, partition, action);
+                ends.put(partition, readToEnd(consumer, partition, action));
             }
         });
+        return ends;
     }
 
-    private static void readToEnd(
+    private static long readToEnd(
             KafkaConsumer<byte[], byte[]> consumer,
             TopicPartition partition,
             Consumer<ConsumerRecord<byte[], byte[]>> action) {
@@ -132,6 +172,7 @@ final class CompactedRecords {
                         null);
             }
         }
+        return end;
     }
 
     /**

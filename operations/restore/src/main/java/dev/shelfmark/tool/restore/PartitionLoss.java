@@ -18,7 +18,7 @@ record PartitionLoss(Plan.Partition partition, SettingsBackup.Log saved, List<Of
      * explained neither by the catalogue nor by retention.
      */
     Optional<OffsetRange> beforeStart() {
-        if (saved.equals(SettingsBackup.Log.UNKNOWN) || partition.log().start() <= saved.start()) {
+        if (partition.log().start() <= saved.start()) {
             return Optional.empty();
         }
         return Optional.of(new OffsetRange(saved.start(), partition.log().start()));

@@ -28,10 +28,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.TopicConfig;
@@ -77,13 +75,19 @@ final class Planner {
         }
 
         PartitionLoss lossOf(Plan.Partition partition) {
+            SettingsBackup.Log before = savedLog(partition.number());
             // Saved records are restored with new offsets, so comparing offsets would not show what is lost.
-            SettingsBackup.Log before =
-                    savedRecords().isEmpty() ? savedLog(partition.number()) : SettingsBackup.Log.UNKNOWN;
-            if (expired.contains(partition.number())) {
+            if (saved == null || !savedRecords().isEmpty()) {
+                before = SettingsBackup.Log.withoutEnd(partition.log().start());
+            } else if (expired.contains(partition.number())) {
                 before = new SettingsBackup.Log(partition.log().start(), before.end());
             }
             return new PartitionLoss(partition, before, gaps.getOrDefault(partition.number(), List.of()));
+        }
+
+        /** Returns a saved setting, or an empty string. */
+        String savedSetting(String key) {
+            return saved == null ? "" : saved.config().getOrDefault(key, "");
         }
 
         SettingsBackup.Log savedLog(int partition) {
@@ -96,6 +100,7 @@ final class Planner {
     private final SettingsBackup backup;
     private final List<Node> brokers;
     private final BrokerDefaults defaults;
+    private final MinInSyncReplicas minInSync;
     private final Map<String, Source> sources = new ConcurrentHashMap<>();
     private final Map<Integer, Integer> replicaCounts = new HashMap<>();
     private final Map<String, SortedSet<String>> notes = new LinkedHashMap<>();
@@ -105,6 +110,7 @@ final class Planner {
         this.backup = backup;
         this.brokers = nodes.stream().filter(Node::broker).toList();
         this.defaults = new BrokerDefaults(brokers.stream().map(Node::settings).toList());
+        this.minInSync = new MinInSyncReplicas(nodes, this::note);
         backup.topics()
                 .forEach(topic ->
                         sources.put(topic.id(), new Source(topic.id(), topic.name(), topic, backup.takenAtMs())));
@@ -116,11 +122,13 @@ final class Planner {
         return source == null ? 0 : source.savedLog(key.partition()).start();
     }
 
-    /** Returns whether {@code log} starts at a higher offset than the partition did in the backup. Thread-safe. */
+    /**
+     * Returns whether a log of a saved topic starts later than the backup says. If the backup has no start for the
+     * partition, any start above 0 needs an explanation. Thread-safe.
+     */
     boolean startsLaterThanSaved(PartitionKey key, TieredLog log) {
         Source source = sources.get(TextualId.of(key.topicId()));
-        SettingsBackup.Log saved = source == null ? SettingsBackup.Log.UNKNOWN : source.savedLog(key.partition());
-        return !saved.equals(SettingsBackup.Log.UNKNOWN) && log.plan().start() > saved.start();
+        return source != null && source.saved != null && log.plan().start() > logStart(key);
     }
 
     /** Returns a partition's saved retention limits, treating an unknown limit as unlimited. Thread-safe. */
@@ -169,6 +177,7 @@ final class Planner {
             topic.partitions().forEach(partition -> losses.add(source.lossOf(partition)));
             lastSegments.addAll(source.lastSegments);
         }
+        minInSync.noteLowerDefault(backup);
         // Producer ids must not be reused, because a broker that remembers an id would acknowledge the new producer's
         // records as duplicates and drop them. No cluster uses 1,000 ids per millisecond, so this value is safe even if
         // the lost cluster was itself restored.
@@ -181,7 +190,7 @@ final class Planner {
                 topics,
                 backup.acls(),
                 backup.quotas(),
-                groups(topics));
+                new GroupPositions(backup, topics, this::note).plan());
         return new Proposal(plan, losses, notes(), lastSegments);
     }
 
@@ -239,17 +248,14 @@ final class Planner {
         Map<String, String> config = saved == null ? new TreeMap<>() : validSettings(saved);
         Set<String> inherited = saved == null ? Set.of() : saved.inherited();
         Map<String, String> retention = Map.of();
+        noteContents(source);
         if (!source.lastSegments.isEmpty()) {
             config.put("remote.storage.enable", "true");
             config.put("cleanup.policy", "delete");
             retention = suspendRetention(config);
-        } else if (source.savedRecords().isEmpty()) {
-            note("topics that will be empty, because they are compacted or nothing was tiered", source.name);
-        } else {
-            note("topics that are restored from the records in the backup, with new offsets", source.name);
         }
         for (String key : inherited) {
-            if (!retention.containsKey(key) && defaults.allGive(key, config.getOrDefault(key, ""))) {
+            if (!retention.containsKey(key) && defaultsOf(key).allGive(key, config.getOrDefault(key, ""))) {
                 config.remove(key);
             }
         }
@@ -258,6 +264,33 @@ final class Planner {
                 .mapToObj(number -> partition(source, number, replicas))
                 .toList();
         return new Plan.Topic(source.name, source.id, config, retention, inherited, partitions, source.savedRecords());
+    }
+
+    /** Notes a topic that does not simply come back with its tiered records. */
+    private void noteContents(Source source) {
+        if (!source.lastSegments.isEmpty()) {
+            if (source.savedSetting(TopicConfig.CLEANUP_POLICY_CONFIG).contains(TopicConfig.CLEANUP_POLICY_COMPACT)) {
+                note(
+                        "compacted topics that come back with cleanup.policy=delete and the segments from a time when"
+                                + " they were tiered, so their values may be stale, and their saved records are not"
+                                + " written (to leave one out, add --exclude)",
+                        source.name);
+            }
+        } else if (!source.savedRecords().isEmpty()) {
+            note("topics that are restored from the records in the backup, with new offsets", source.name);
+        } else if (Boolean.parseBoolean(source.savedSetting(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG))) {
+            note(
+                    "tiered topics that will be empty, because no segment was found (if their objects are archived or"
+                            + " missing, restore them and run 'shelfmark repair' with the bucket now, because they"
+                            + " cannot be added later)",
+                    source.name);
+        } else {
+            note("topics that will be empty, because they are compacted or nothing was tiered", source.name);
+        }
+    }
+
+    private BrokerDefaults defaultsOf(String key) {
+        return key.equals(MinInSyncReplicas.KEY) ? minInSync.defaults() : defaults;
     }
 
     /**
@@ -282,9 +315,12 @@ final class Planner {
                     "topics that are not in the backup; assuming replication factor " + replicas
                             + ", default settings, unlimited retention, and no partitions after the last tiered one",
                     source.name);
-        } else if (replicas < wanted) {
+            return replicas;
+        }
+        if (replicas < wanted) {
             note("topics that get fewer replicas than they had, because there are too few brokers", source.name);
         }
+        minInSync.noteLowerValue(saved, replicas);
         return replicas;
     }
 
@@ -320,7 +356,7 @@ final class Planner {
             note("partitions that will be empty, because they have no readable segment", source.name + "-" + number);
         }
         if (source.expired.contains(number)) {
-            note("partitions whose first records have expired since the backup", source.name + "-" + number);
+            note("partitions whose first records have expired", source.name + "-" + number);
         }
         return new Plan.Partition(source.name, source.id, number, place(replicas), log, saved.end());
     }
@@ -370,45 +406,6 @@ final class Planner {
             replicaCounts.merge(next.id(), 1, Integer::sum);
         }
         return chosen;
-    }
-
-    /**
-     * Clamps each saved group offset to the range of its restored log. A group whose offset was beyond the log end
-     * would otherwise skip new records.
-     */
-    private Map<String, List<SettingsBackup.Position>> groups(List<Plan.Topic> topics) {
-        Set<String> savedIds =
-                backup.topics().stream().map(SettingsBackup.Topic::id).collect(Collectors.toSet());
-        Map<TopicPartition, Plan.Log> logs = topics.stream()
-                .filter(topic -> savedIds.contains(topic.id()))
-                .flatMap(topic -> topic.partitions().stream())
-                .collect(Collectors.toMap(Plan.Partition::name, Plan.Partition::log));
-        Map<String, List<SettingsBackup.Position>> groups = new TreeMap<>();
-        backup.groups().forEach((group, positions) -> {
-            for (SettingsBackup.Position saved : positions) {
-                Plan.Log log = logs.get(new TopicPartition(saved.topic(), saved.partition()));
-                if (log == null) {
-                    continue;
-                }
-                if (saved.offset() > log.end()) {
-                    note(
-                            "groups that had already read some of the lost records, and will continue with the"
-                                    + " first new record",
-                            group);
-                }
-                if (saved.offset() < log.start()) {
-                    note("groups that skip unread records, because the log starts after their offset", group);
-                }
-                long offset = Math.max(log.start(), Math.min(saved.offset(), log.end()));
-                int epoch = offset == saved.offset() && log.epochs().containsKey(saved.leaderEpoch())
-                        ? saved.leaderEpoch()
-                        : -1;
-                groups.computeIfAbsent(group, id -> new ArrayList<>())
-                        .add(new SettingsBackup.Position(
-                                saved.topic(), saved.partition(), offset, epoch, saved.metadata()));
-            }
-        });
-        return groups;
     }
 
     private void note(String what, String name) {

@@ -20,7 +20,7 @@ record Proposal(
                 .toList();
     }
 
-    /** Describes the offsets that existed at the time of the backup, but lie before the start of the planned logs. */
+    /** Describes the offsets before the start of the planned logs whose absence nothing explains. */
     List<String> missingStarts() {
         return losses.stream()
                 .flatMap(loss -> loss.beforeStart().map(loss::describe).stream())

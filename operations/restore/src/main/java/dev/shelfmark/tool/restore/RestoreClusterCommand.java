@@ -126,8 +126,8 @@ public final class RestoreClusterCommand extends ToolCommand {
 
     @Option(
             names = "--accept-later-start",
-            description = "Also restore partitions that start at a later offset than in the backup, even if"
-                    + " neither the catalogue nor the saved retention explains why.")
+            description = "Also restore partitions that lack their first segments, even if"
+                    + " neither the backup, the catalogue nor the saved retention explains why.")
     private boolean acceptLaterStart;
 
     @Option(
@@ -189,9 +189,22 @@ public final class RestoreClusterCommand extends ToolCommand {
         KafkaHome kafka = new KafkaHome(kafkaHome, context().environment());
         List<Node> nodes = Node.read(nodeFiles);
         SettingsBackup backup = readBackup();
+        requireAuthorizers(nodes, backup);
         requireEmptyDirectory();
         TopicChoices topics = new TopicChoices(excluded, included, partitionCounts);
         return new ClusterRestore.Request(backup, topics, kafka, nodes, readScramUsers(nodes), to);
+    }
+
+    /** A node without an authorizer stores ACLs without complaint, but lets everybody do anything. */
+    private static void requireAuthorizers(List<Node> nodes, SettingsBackup backup) {
+        List<Node> open = nodes.stream()
+                .filter(node -> node.get("authorizer.class.name").isEmpty())
+                .toList();
+        if (!backup.acls().isEmpty() && !open.isEmpty()) {
+            throw CommandException.usage("the backup has ACLs, but authorizer.class.name is not set in "
+                    + Planner.listSome(open) + ", so they would not be enforced. Set it in each node's real file as"
+                    + " well as in your copy. To restore without ACLs, use a copy of the backup with \"acls\": []");
+        }
     }
 
     private AcceptedLoss acceptedLoss() {
@@ -258,11 +271,14 @@ public final class RestoreClusterCommand extends ToolCommand {
                 + plan.topics().size() + ", partitions: " + plan.partitions().size() + ", groups: "
                 + plan.groups().size() + ", ACLs: " + plan.acls().size() + ", quotas: "
                 + plan.quotas().size() + ")");
-        err().println("lost: records that were never tiered, Kafka's internal topics, and "
-                + (backupFile == null
-                        ? "without --settings-backup all group offsets, ACLs, quotas, and topics that are compacted or not tiered"
-                        : "offsets and settings that changed after the backup of "
-                                + Instant.ofEpochMilli(backup.takenAtMs())));
+        err().println(
+                        "lost: records that were never tiered, Kafka's internal topics, share groups, group settings, and "
+                                + (backupFile == null
+                                        ? "without --settings-backup all group offsets, ACLs, quotas, and topics that are compacted or not tiered"
+                                        : "offsets and settings that changed after the backup of "
+                                                + Instant.ofEpochMilli(backup.takenAtMs())));
+        err().println("a group without a saved position in a topic follows auto.offset.reset, and by default skips"
+                + " the restored records (docs/guides/restore.md#what-comes-back)");
         proposal.notes().forEach(err()::println);
         List<TopicPartition> unknownStarts = backup.unknownStarts(plan);
         if (!unknownStarts.isEmpty()) {
@@ -274,8 +290,7 @@ public final class RestoreClusterCommand extends ToolCommand {
             err().println("gaps at which consumers will get stuck: " + Planner.listSome(proposal.gaps()));
         }
         if (!proposal.missingStarts().isEmpty()) {
-            err().println("in the backup, but before the first readable segment: "
-                    + Planner.listSome(proposal.missingStarts()));
+            err().println("missing before the first readable segment: " + Planner.listSome(proposal.missingStarts()));
         }
     }
 

@@ -61,7 +61,7 @@ record SettingsBackup(
     /**
      * A topic at the time of the backup.
      *
-     * @param config the topic's own settings, plus its retention settings and cleanup policy even if they are inherited
+     * @param config the topic's own settings, plus the inherited ones that applications rely on
      * @param inherited the keys in {@code config} whose values come from the brokers' defaults
      * @param partitions the offsets of each partition, indexed by partition number
      * @param records empty unless the topic was named in {@code --save-records}

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.AutoClose;
@@ -114,6 +115,26 @@ final class BackupSettingsCommandTest {
     }
 
     @Test
+    void shareGroupsAreOnlyAWarning() {
+        broker.shareGroups.add("workers");
+
+        assertThat(backUp().exits(0).warnings()).singleElement().asString().contains("share groups", "workers");
+
+        assertThat(read(file).groups()).isEmpty();
+    }
+
+    /** A position that is newer than the saved state would make an application skip the records in between. */
+    @Test
+    void groupsAreSavedBeforeTopics() {
+        List<ApiKeys> order = new CopyOnWriteArrayList<>();
+        broker.onRequest = order::add;
+
+        backUp().exits(0);
+
+        assertThat(order).containsSubsequence(ApiKeys.LIST_GROUPS, ApiKeys.DESCRIBE_CONFIGS);
+    }
+
+    @Test
     void aClusterThatHasNeverHadAGroupIsComplete() {
         broker.leaders.remove(GROUPS);
 
@@ -160,7 +181,7 @@ final class BackupSettingsCommandTest {
         loseGroups();
         broker.clusterId = "another";
 
-        assertThat(backUp().exits(1).err()).contains(file + " is the backup of cluster c,");
+        assertThat(backUp().exits(1).err()).contains(file + " is the backup of cluster c,", ".incomplete file");
 
         assertThat(incomplete).doesNotExist();
     }

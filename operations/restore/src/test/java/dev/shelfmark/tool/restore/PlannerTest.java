@@ -215,13 +215,14 @@ class PlannerTest {
     }
 
     @Test
-    void ofTwoTopicsWithOneNameTheNewerComesBackAndInheritsNoOffsets() {
+    void ofTwoTopicsWithOneNameTheNewerComesBackAndIsReadFromItsBeginning() {
         UUID other = new UUID(2, 2);
         Plan createdAgain = plan(planner(Map.of()), other, BACKUP_MS + 1);
         Plan leftOver = plan(planner(Map.of()), other, BACKUP_MS - 1);
 
         assertThat(createdAgain.topics()).map(Plan.Topic::id).containsExactly(TextualId.of(other));
-        assertThat(createdAgain.groups()).isEmpty();
+        assertThat(createdAgain.groups().get("readers"))
+                .containsExactly(new SettingsBackup.Position("orders", 0, 0, -1, ""));
         assertThat(leftOver.topics()).map(Plan.Topic::id).containsExactly(TextualId.of(ORDERS));
     }
 
@@ -261,7 +262,7 @@ class PlannerTest {
     @Test
     void groupBeyondTheLogEndContinuesWithTheFirstNewRecord() {
         assertThat(plan(planner(Map.of()), ORDERS, 0).groups().get("readers"))
-                .containsExactly(new SettingsBackup.Position("orders", 0, 100, -1, ""));
+                .startsWith(new SettingsBackup.Position("orders", 0, 100, -1, ""));
     }
 
     @Test

@@ -123,7 +123,40 @@ class RestoreClusterCommandTest {
         Shell.Result result = run("--output=json").exits(0);
 
         assertThat(result.out()).containsIgnoringWhitespaces("\"nextOffset\": 100");
-        assertThat(result.err()).contains("assuming replication factor 1", "nothing was changed");
+        assertThat(result.err())
+                .contains("assuming replication factor 1", "share groups", "auto.offset.reset", "nothing was changed");
+    }
+
+    @Test
+    void aTopicThatIsNotInTheBackupMayStartAnywhere() {
+        tier(Shell.CLUSTER, "payments", 500);
+
+        run().exits(0);
+    }
+
+    @Test
+    void aclsNeedAnAuthorizerOnEveryNode() throws IOException {
+        String authorizer = "authorizer.class.name=com.example.Authorizer\n";
+        Files.writeString(node, NODE + authorizer);
+        Path second = Files.writeString(directory.resolve("second.properties"), NODE + "node.id=2\n");
+        String[] options = {backup(Shell.CLUSTER), "--nodes=" + second};
+        Path file = directory.resolve("settings.json");
+        String withoutAcls = Files.readString(file);
+        String withAcl = withoutAcls.replace("\"acls\":[]", """
+                "acls": [{"resourceType": "TOPIC", "resourceName": "orders", "patternType": "LITERAL",
+                          "principal": "User:ada", "host": "*", "operation": "READ", "permission": "ALLOW"}]""");
+
+        Files.writeString(file, withAcl);
+        assertThat(run(options).exits(2).err())
+                .hasLineCount(1)
+                .contains("authorizer.class.name is not set in " + second + ",", "real file", "\"acls\": []");
+
+        Files.writeString(file, withoutAcls);
+        run(options).exits(0);
+
+        Files.writeString(file, withAcl);
+        Files.writeString(second, NODE + authorizer + "node.id=2\n");
+        assertThat(run(options).exits(0).err()).contains("ACLs: 1");
     }
 
     @Test
@@ -308,7 +341,9 @@ class RestoreClusterCommandTest {
         assertThat(refused.out()).containsIgnoringWhitespaces("\"lostAtLeast\": 500");
         run(backup, "--accept-later-start").exits(0);
         run(backupOfPayments(new SettingsBackup.Log(550, 600))).exits(0);
-        run(backupOfPayments(SettingsBackup.Log.UNKNOWN)).exits(0);
+        run(backupOfPayments(SettingsBackup.Log.UNKNOWN)).exits(1);
+        run(backupOfPayments(SettingsBackup.Log.UNKNOWN), "--accept-later-start")
+                .exits(0);
     }
 
     @Test
@@ -377,8 +412,8 @@ class RestoreClusterCommandTest {
         Shell.Result result = run(backupOfPayments(Map.of(key, limit), new SettingsBackup.Log(0, 600)))
                 .exits(exit);
 
-        assertThat(result.err())
-                .contains(exit == 0 ? "have expired since the backup: payments-0" : "--accept-later-start");
+        assertThat(result.err()).contains(exit == 0 ? "have expired: payments-0" : "--accept-later-start");
+        run(backupOfPayments(Map.of(key, limit), SettingsBackup.Log.UNKNOWN)).exits(exit);
     }
 
     @Test

@@ -370,10 +370,13 @@ public final class KafkaClients implements AutoCloseable {
         }
     }
 
-    /** Writes records in their order, and waits until the brokers have acknowledged each. */
-    public void produce(String action, List<ProducerRecord<byte[], byte[]>> records) {
-        KafkaProducer<byte[], byte[]> producer = connection.producer(Duration.ofNanos(nanosLeft()));
-        try {
+    /**
+     * Writes records in their order, and waits until the brokers have acknowledged each.
+     *
+     * @param defaults producer settings that apply unless the operator sets them
+     */
+    public void produce(String action, Map<String, Object> defaults, List<ProducerRecord<byte[], byte[]>> records) {
+        withOrderedProducer(action, defaults, producer -> {
             for (List<ProducerRecord<byte[], byte[]>> batch : Iterables.partition(records, PER_REQUEST)) {
                 List<Future<?>> sent = new ArrayList<>();
                 for (ProducerRecord<byte[], byte[]> record : batch) {
@@ -387,11 +390,8 @@ public final class KafkaClients implements AutoCloseable {
                 }
                 sent.forEach(answer -> get(action, answer));
             }
-        } catch (KafkaException e) {
-            throw BrokerErrors.translate(connection, action, e);
-        } finally {
-            producer.close(CLOSE_TIMEOUT);
-        }
+            return records.size();
+        });
     }
 
     /**

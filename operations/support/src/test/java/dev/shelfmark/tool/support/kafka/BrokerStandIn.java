@@ -49,7 +49,7 @@ import org.apache.kafka.common.requests.RequestUtils;
 import org.apache.kafka.common.requests.ResponseHeader;
 
 /**
- * Answers Kafka's real admin client as broker 1 of a cluster without groups would, and counts the requests. Every log
+ * Answers Kafka's real admin client as broker 1 of a cluster without consumer groups would, and counts the requests. Every log
  * reaches from {@link #START} to {@link #END}.
  */
 public final class BrokerStandIn implements AutoCloseable {
@@ -67,6 +67,8 @@ public final class BrokerStandIn implements AutoCloseable {
 
     /** The topics that the client may not describe. */
     public final Set<String> hidden = ConcurrentHashMap.newKeySet();
+
+    public final Set<String> shareGroups = ConcurrentHashMap.newKeySet();
 
     public final Multiset<ApiKeys> requests = ConcurrentHashMultiset.create();
 
@@ -92,7 +94,7 @@ public final class BrokerStandIn implements AutoCloseable {
             ApiKeys.DESCRIBE_CONFIGS, request -> settings((DescribeConfigsRequestData) request.data()),
             ApiKeys.DESCRIBE_ACLS, request -> new DescribeAclsResponseData(),
             ApiKeys.DESCRIBE_CLIENT_QUOTAS, request -> new DescribeClientQuotasResponseData(),
-            ApiKeys.LIST_GROUPS, request -> new ListGroupsResponseData(),
+            ApiKeys.LIST_GROUPS, request -> groups(),
             ApiKeys.FIND_COORDINATOR, request -> refusal(request, Errors.COORDINATOR_NOT_AVAILABLE));
 
     public BrokerStandIn() throws IOException {
@@ -199,6 +201,15 @@ public final class BrokerStandIn implements AutoCloseable {
             return answer.setOffset(START);
         }
         return withholdsEnds ? answer.setErrorCode(Errors.OFFSET_NOT_AVAILABLE.code()) : answer.setOffset(END);
+    }
+
+    private ApiMessage groups() {
+        return new ListGroupsResponseData()
+                .setGroups(shareGroups.stream()
+                        .map(id -> new ListGroupsResponseData.ListedGroup()
+                                .setGroupId(id)
+                                .setGroupType("share"))
+                        .toList());
     }
 
     private static ApiMessage settings(DescribeConfigsRequestData request) {
