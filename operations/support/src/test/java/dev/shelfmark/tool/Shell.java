@@ -147,17 +147,10 @@ public final class Shell {
     public void registered(ClusterState state) {
         provider.schemaVersion = MemoryStoreProvider.SUPPORTED;
         long revision = provider.database.clusters().size() + 1L;
-        CatalogueCondition condition = revision == 1 ? firstCondition(state) : CatalogueCondition.ORDINARY;
+        CatalogueCondition condition = revision == 1 && state == ClusterState.READY
+                ? CatalogueCondition.REGISTERED_AS_NEW
+                : CatalogueCondition.ORDINARY;
         provider.database.putCluster(new ClusterRecord(CLUSTER, state, revision, NOW, "bob", "", condition));
-    }
-
-    /** Returns the condition that the command which registers a cluster in this state would give it. */
-    private static CatalogueCondition firstCondition(ClusterState state) {
-        return switch (state) {
-            case READY -> CatalogueCondition.REGISTERED_AS_NEW;
-            case RECOVERING -> CatalogueCondition.RESTORE_UNFINISHED;
-            default -> CatalogueCondition.ORDINARY;
-        };
     }
 
     /** Keeps commands from missing the cutover marker in a test that is about something else. */

@@ -45,6 +45,13 @@ public final class NextSteps {
             "run 'shelfmark repair'. However, if the database was restored from a backup, recover the whole catalogue"
                     + " instead (docs/guides/recovery.md#pause-tiered-storage)";
 
+    /** A backup from before {@code restore finish} brings this condition back, so the step has to cover both cases. */
+    public static final String FOR_UNFINISHED_RESTORE =
+            "run 'shelfmark restore finish', provided that no clients have been let in, because it overwrites their"
+                    + " offsets and records with the saved ones (docs/guides/restore.md). If that command has already"
+                    + " made the cluster ready once, the database has gone back in time. In that case, run"
+                    + " 'shelfmark state set CLUSTER recovering --yes --note recovery', and then 'shelfmark repair'";
+
     private NextSteps() {}
 
     /** Returns a step with a capital letter and a full stop. */

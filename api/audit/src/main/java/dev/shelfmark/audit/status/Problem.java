@@ -24,6 +24,8 @@ public record Problem(
         REFUSED,
         UNREGISTERED,
         RECOVERING,
+        /** The cluster is recovering, and waits for {@code restore finish} rather than for a repair. */
+        UNFINISHED_RESTORE,
         /** A cutover or a rollback holds up all uploads. */
         DRAINING,
         PREPARING_ROLLBACK,
@@ -48,7 +50,11 @@ public record Problem(
 
         /** Whether the catalogue may lack rows that the brokers have written. */
         public boolean mayLackRows() {
-            return this == REFUSED || this == RECOVERING || this == READ_ONLY || this == QUARANTINED;
+            return this == REFUSED
+                    || this == RECOVERING
+                    || this == UNFINISHED_RESTORE
+                    || this == READ_ONLY
+                    || this == QUARANTINED;
         }
     }
 

@@ -3,6 +3,7 @@ package dev.shelfmark.audit.status;
 import dev.shelfmark.audit.status.ClusterStatus.Liveness;
 import dev.shelfmark.audit.status.Problem.Kind;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
+import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.Safeguard;
@@ -67,6 +68,14 @@ record ProblemRules(ClusterStatus status) {
         if (cluster == null) {
             return Optional.of(
                     Problem.of(Kind.UNREGISTERED, "the cluster is not registered", NextSteps.FOR_UNREGISTERED_CLUSTER));
+        }
+        if (cluster.condition() == CatalogueCondition.RESTORE_UNFINISHED) {
+            return Optional.of(new Problem(
+                    Kind.UNFINISHED_RESTORE,
+                    "the cluster is recovering, because its restore has not been finished",
+                    NextSteps.FOR_UNFINISHED_RESTORE,
+                    null,
+                    cluster.changedAt()));
         }
         // A refused catalogue may be an old backup, so the usual step for its state could be wrong.
         String next = refusals.stopsBrokers()

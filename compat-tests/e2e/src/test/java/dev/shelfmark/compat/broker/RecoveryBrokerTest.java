@@ -520,7 +520,7 @@ class RecoveryBrokerTest {
         settings.put("kafka.bootstrap.servers", cluster.bootstrapServers());
         settings.put("bucket", cluster.remoteTier().toAbsolutePath().toString());
         settings.put("bucket.aiven.custom.metadata", "REMOTE_SIZE,OBJECT_KEY");
-        return ShelfmarkCommand.in(cluster.directory().resolve("tool"), settings, "")
+        return ShelfmarkCommand.in(cluster.directory().resolve("owner"), settings, "")
                 .directory()
                 .resolve(ShelfmarkCommand.CONFIG);
     }

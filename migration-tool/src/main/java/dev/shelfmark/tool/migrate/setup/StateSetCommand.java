@@ -9,6 +9,7 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.cluster.ClusterIdentity;
+import dev.shelfmark.tool.support.cluster.ClusterRecords;
 import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.cluster.Expiry;
 import dev.shelfmark.tool.support.cluster.SharedTopics;
@@ -75,6 +76,10 @@ public final class StateSetCommand extends ToolCommand {
     @Override
     protected void run() {
         ClusterRecord current = target().clusters().get(clusterId);
+        if (next == ClusterState.RECOVERING && current.condition() == CatalogueCondition.RESTORE_UNFINISHED) {
+            stopWaitingForRestore(current);
+            return;
+        }
         if (current.state() == next) {
             out().println("cluster " + clusterId + " is already " + StateMeaning.name(next) + "; nothing was changed");
             return;
@@ -91,7 +96,26 @@ public final class StateSetCommand extends ToolCommand {
                         : StateMeaning.forBrokers(next)));
     }
 
+    /**
+     * Turns the pause of an unfinished restore into an ordinary one, which {@code repair} accepts. A database that has
+     * gone back to before {@code restore finish} needs this, and every guide that loads a backup runs this command.
+     */
+    private void stopWaitingForRestore(ClusterRecord current) {
+        if (!yes) {
+            throw CommandException.refused("cluster " + clusterId + " waits for 'shelfmark restore finish', which could"
+                    + " no longer write the saved records and group offsets after this change. That is right only if it"
+                    + " has already done so, and the database has gone back in time. Add --yes to continue");
+        }
+        target().clusters().move(current, ClusterState.RECOVERING, CatalogueCondition.ORDINARY, note);
+        progress()
+                .warning("the cluster was waiting for 'shelfmark restore finish', which will no longer write the saved"
+                        + " records and group offsets. If it has never done so, see"
+                        + " docs/guides/restore.md#special-cases-of-a-restore");
+        out().println("cluster " + clusterId + " is recovering: " + StateMeaning.forBrokers(next));
+    }
+
     private void requireSafe(ClusterRecord current) {
+        ClusterRecords.requireNoUnfinishedRestore(current);
         String change = StateMeaning.name(current.state()) + " to " + StateMeaning.name(next);
         boolean resumes = current.state() == ClusterState.RECOVERING
                 && (next == ClusterState.READY || next == ClusterState.IMPORTING);

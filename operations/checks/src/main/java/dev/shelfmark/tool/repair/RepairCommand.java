@@ -9,6 +9,7 @@ import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import dev.shelfmark.tool.support.cli.Confirmation;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.cluster.ClusterIdentity;
+import dev.shelfmark.tool.support.cluster.ClusterRecords;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.kafka.Brokers;
@@ -105,6 +106,7 @@ public final class RepairCommand extends ToolCommand {
                 requireNoSecondCluster(session.brokers());
             }
             ConsistencyChecker checker = session.connectForChanges();
+            target().clusters().find(checker.clusterId()).ifPresent(ClusterRecords::requireNoUnfinishedRestore);
             RepairPolicy policy = policy(checker.clusterId());
             BrokerWait brokerWait = new BrokerWait(wait, context()::requireRunning);
             awaitIdentityOfRefusingProcess(session, checker, brokerWait);

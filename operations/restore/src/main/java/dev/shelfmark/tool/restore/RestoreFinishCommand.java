@@ -1,5 +1,8 @@
 package dev.shelfmark.tool.restore;
 
+import dev.shelfmark.audit.status.ClusterStatus;
+import dev.shelfmark.audit.status.StateMeaning;
+import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
@@ -33,7 +36,8 @@ import picocli.CommandLine.Option;
                     + " records, and aborts transactions whose end was lost. It then resumes tiered storage,"
                     + " writes the cutover marker, and reads the first and last tiered record of each partition"
                     + " as a test.",
-            "Keep clients away until the command has succeeded. It is safe to run it again. Needs"
+            "Keep clients away until the command has succeeded. It is safe to run it again, because it"
+                    + " writes no offsets or records once the cluster has been ready. Needs"
                     + " the owner's privileges and a Kafka super user."
         },
         footer = {"", "Example:", "  shelfmark restore finish --from restored"})
@@ -74,8 +78,10 @@ public final class RestoreFinishCommand extends ToolCommand {
         RowTransfer catalogue = new RowTransfer(target(), context(), progress());
         Plan plan = JsonFile.read(from.resolve(Plan.FILE), Plan.class, "restore cluster");
         requireKnownTopics(plan);
-        boolean isReady = catalogue.newCluster(plan).state() == ClusterState.READY;
+        ClusterRecord record = catalogue.newCluster(plan);
+        boolean isReady = record.state() == ClusterState.READY;
         if (!isReady) {
+            requireNeverPrepared(record);
             catalogue.requireCopied(plan);
         }
         try (KafkaClients kafka = new KafkaClients(brokers.required(), progress())) {
@@ -91,16 +97,29 @@ public final class RestoreFinishCommand extends ToolCommand {
             if (!isReady) {
                 prepareForClients(cluster);
                 catalogue.makeReady(plan);
-            } else if (!resumeRetention) {
-                // Skipped with --resume-retention, which may be run days later, because it would bring back group
-                // offsets that someone has deleted in the meantime.
-                report("groups whose offsets were committed: " + cluster.commitMissingOffsets());
-                cluster.abortOpenTransactions(this::report);
             }
             report("cluster " + plan.clusterId() + " is ready");
             writeMarker(plan.clusterId());
             report("partitions whose first and last tiered record were read: " + Formats.count(cluster.readEnds()));
             handleRetention(plan, cluster, catalogue);
+        }
+    }
+
+    /** Refuses a cluster that has been ready before, because the saved records and offsets would replace newer ones. */
+    private void requireNeverPrepared(ClusterRecord cluster) {
+        if (cluster.condition() != CatalogueCondition.RESTORE_UNFINISHED) {
+            throw CommandException.refused(
+                    "cluster " + cluster.clusterId() + " is "
+                            + StateMeaning.name(cluster.state())
+                            + ", but no longer because of its restore, so nothing was"
+                            + " changed. Run 'shelfmark state' to see the next step, and run this again once the cluster is ready");
+        }
+        ClusterStatus status = ClusterStatus.read(
+                target().administration(), cluster.clusterId(), context().now());
+        if (status.refusals().stopsBrokers()) {
+            throw CommandException.refused("the brokers refuse the catalogue, so nothing was changed. If this command"
+                    + " has made the cluster ready before, the database has gone back in time, and 'shelfmark state'"
+                    + " shows how to recover it. Otherwise, stop all nodes, and run 'shelfmark restore cluster' again");
         }
     }
 

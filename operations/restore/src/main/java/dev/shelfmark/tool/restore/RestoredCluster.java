@@ -259,11 +259,6 @@ final class RestoredCluster {
         return commitOffsets((present, saved) -> present.offset() == saved.offset());
     }
 
-    /** Commits the saved offsets, except where a group has one already. Returns how many groups were changed. */
-    int commitMissingOffsets() {
-        return commitOffsets((present, saved) -> true);
-    }
-
     private int commitOffsets(BiPredicate<OffsetAndMetadata, OffsetAndMetadata> keepPresent) {
         OffsetsTopic offsetsTopic = callWithRetries(
                 "describe " + OffsetsTopic.NAME, () -> CompletableFuture.completedFuture(OffsetsTopic.describe(kafka)));

@@ -10,6 +10,8 @@ package dev.shelfmark.tool.check.finding;
 public enum FindingCause {
     /** The cluster is recovering or not registered, or a broker has refused the catalogue. */
     CLUSTER_PAUSED(FindingType.CLUSTER_PAUSED, Severity.ERROR, Remedy.RECOVER),
+    /** Like {@link #CLUSTER_PAUSED}, but {@code repair} refuses, and the finding's advice says how to go on. */
+    UNFINISHED_RESTORE(FindingType.CLUSTER_PAUSED, Severity.ERROR, Remedy.RECOVER),
     FOREIGN_BROKER(FindingType.FOREIGN_BROKER, Severity.ERROR, Remedy.BY_HAND),
     /**
      * A broker, or another process with its id, has paused tiered storage, or the cluster's state or a read-only database keeps it paused. A
@@ -191,6 +193,6 @@ public enum FindingCause {
 
     /** The command that repairs a finding with this cause; empty if there is none. */
     public String command() {
-        return remedy.command.replace("KIND", kind.name());
+        return this == UNFINISHED_RESTORE ? "" : remedy.command.replace("KIND", kind.name());
     }
 }

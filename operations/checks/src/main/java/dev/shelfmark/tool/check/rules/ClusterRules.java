@@ -93,6 +93,7 @@ public final class ClusterRules {
         return Optional.ofNullable(
                 switch (kind) {
                     case REFUSED, UNREGISTERED, RECOVERING -> FindingCause.CLUSTER_PAUSED;
+                    case UNFINISHED_RESTORE -> FindingCause.UNFINISHED_RESTORE;
                     case PREPARING_ROLLBACK -> FindingCause.UNFINISHED_ROLLBACK;
                     case DRAINING, READ_ONLY, PAUSED_BROKER -> FindingCause.PAUSED_BROKER;
                     case SILENT_BROKER -> FindingCause.SILENT_BROKER;

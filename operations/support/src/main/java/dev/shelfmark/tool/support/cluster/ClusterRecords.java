@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.support.cluster;
 
+import dev.shelfmark.audit.status.NextSteps;
 import dev.shelfmark.audit.status.StateMeaning;
 import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.retry.Deadline;
@@ -64,6 +65,18 @@ public final class ClusterRecords {
                 .collect(Collectors.joining(", "));
         return CommandException.refused("cluster " + clusterId + " is not registered; "
                 + (known.isEmpty() ? NO_CLUSTER : "the catalogue has " + known + ". " + HOW_TO_REGISTER));
+    }
+
+    /**
+     * Fails if a cluster waits for {@code restore finish}. Any other command that resumed its tiered storage would leave
+     * it without its saved records and group offsets for good.
+     */
+    public static void requireNoUnfinishedRestore(ClusterRecord cluster) {
+        if (cluster.condition() == CatalogueCondition.RESTORE_UNFINISHED) {
+            throw CommandException.refused("the restore of cluster " + cluster.clusterId()
+                    + " has not been finished, so nothing was changed. "
+                    + NextSteps.asSentence(NextSteps.FOR_UNFINISHED_RESTORE));
+        }
     }
 
     /** Reads a cluster's record; empty if the cluster is not registered. */
