@@ -24,6 +24,7 @@ record GuideShell(TestCluster cluster, KafkaDistribution kafka, Path directory) 
             "kafka-reassign-partitions.sh", "reassign.ReassignPartitionsCommand",
             "kafka-leader-election.sh", "LeaderElectionCommand",
             "kafka-console-consumer.sh", "consumer.ConsoleConsumer",
+            "kafka-consumer-groups.sh", "consumer.group.ConsumerGroupCommand",
             "kafka-delete-records.sh", "DeleteRecordsCommand");
 
     static String page(String name) throws IOException {

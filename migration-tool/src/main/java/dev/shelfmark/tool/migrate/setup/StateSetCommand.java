@@ -202,7 +202,8 @@ public final class StateSetCommand extends ToolCommand {
                         "the catalogue has no segment for records that brokers consider to be tiered: "
                                 + Coverage.describe(gaps)
                                 + ". These records would be lost. Rebuild their rows with 'shelfmark repair'"
-                                + " (docs/guides/recovery.md), or accept the loss with --accept-data-loss "
+                                + " (docs/guides/recovery.md). If you cannot, " + Coverage.GROUPS_FIRST
+                                + ". Then accept the loss with --accept-data-loss "
                                 + clusterId + ". Nothing was changed");
             }
         }

@@ -8,6 +8,7 @@ import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.check.finding.Outcome;
+import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.console.Column;
 import dev.shelfmark.tool.support.console.Column.Form;
 import dev.shelfmark.tool.support.console.Formats;
@@ -198,17 +199,16 @@ public final class FindingsTable implements AutoCloseable {
         rows.close();
         counts.keySet().stream().map(FindingCause::kind).distinct().sorted().forEach(this::explain);
         if (!logStarts.isEmpty()) {
-            messages.line("To give up the offsets that the leaders cannot find, which cannot be undone, run:");
+            messages.line("To give up the offsets that the leaders cannot find, first " + Coverage.GROUPS_FIRST
+                    + ". Then run the following, which cannot be undone:");
             logStarts.forEach(command -> messages.line("    " + command));
         }
         if (!resets.isEmpty()) {
-            messages.line("If a gap cannot be filled, stop each consumer group that has reached it and move the"
-                    + " group past it (--wide shows all commands):");
+            messages.line("If a gap cannot be filled, make sure that a real consumer fails there, and look for the"
+                    + " missing records on the followers' disks, which this command cannot see. Then, before you retire"
+                    + " a row or accept the loss, " + Coverage.GROUPS_FIRST
+                    + ". These commands move a group (--wide shows all of them):");
             resets.forEach(command -> messages.line("    " + command));
-            messages.line(
-                    "First make sure that a real consumer fails at the gap, and look for the missing records on the"
-                            + " followers' disks, which this command cannot see. For these steps, and for a way to free new"
-                            + " groups too, see docs/guides/repair.md#move-consumers-past-a-gap.");
         }
         warnings.forEach(warning -> messages.warning(warning));
     }

@@ -11,6 +11,7 @@ import dev.shelfmark.tool.check.run.ConsistencyChecker;
 import dev.shelfmark.tool.check.snapshot.KnownTopic;
 import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import dev.shelfmark.tool.support.cluster.ClusterIdentity;
+import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.cluster.StaleOffsets;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -66,7 +67,8 @@ record RepairPlan(
         if (hasRowsToGiveUp()) {
             return Optional.of(
                     "consumers would get stuck at segments that they cannot read. First " + ClusterIdentity.CHECK_FIRST
-                            + ". Then restore the missing objects or disks, or add --retire to give up their records");
+                            + ". Then restore the missing objects or disks. If you cannot, " + Coverage.GROUPS_FIRST
+                            + ". Only then add --retire to give up their records");
         }
         if (summary.omitted(Unexamined.PARTITIONS)) {
             return Optional.of(omissions);
@@ -83,8 +85,8 @@ record RepairPlan(
         if (policy.permits(Permission.ACCEPT_DATA_LOSS)) {
             return Optional.empty();
         }
-        String howToAccept =
-                ". To accept the permanent loss of the missing records, add --accept-data-loss " + checker.clusterId();
+        String howToAccept = ". To accept the permanent loss of the missing records, first " + Coverage.GROUPS_FIRST
+                + ". Then add --accept-data-loss " + checker.clusterId();
         // An incomplete listing only matters if records are missing, because it may have overlooked their objects.
         if (summary.omitted(Unexamined.COVERAGE) || (summary.omitted(Unexamined.OBJECTS) && !losses.isEmpty())) {
             return Optional.of(omissions + howToAccept);

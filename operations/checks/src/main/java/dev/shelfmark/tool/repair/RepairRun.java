@@ -237,8 +237,11 @@ final class RepairRun implements AutoCloseable {
             String rescue = table.counts().containsKey(FindingCause.DELETED_TOPIC)
                     ? "if a topic was lost rather than deleted, first save its records with 'shelfmark restore topic'; "
                     : "";
+            String groups = table.counts().containsKey(FindingCause.ROW_WITHOUT_OBJECT)
+                    ? ". Next, move the consumer groups past them (docs/guides/repair.md#give-up-a-damaged-segment)"
+                    : "";
             session.print(rescue + "before you give up the segments that are marked 'needs --retire', "
-                    + ClusterIdentity.CHECK_FIRST + ". Then add --retire " + String.join(",", topicsToRetire));
+                    + ClusterIdentity.CHECK_FIRST + groups + ". Then add --retire " + String.join(",", topicsToRetire));
         }
     }
 

@@ -50,10 +50,10 @@ public enum Advice {
                         + " (docs/guides/migration.md#metadata-is-missing).";
             case MISSING_OBJECT ->
                 "Check the bucket and the prefix, and restore the objects if you can. Otherwise"
-                        + " move consumers past the segment's offsets." + LIST;
+                        + " move each consumer group past the segment once it has read up to it." + LIST;
             case DAMAGED_SEGMENT ->
                 "Restore the objects from the archive, an earlier version or a copy. If you"
-                        + " cannot, move consumers past the segment's offsets.";
+                        + " cannot, move each consumer group past the segment once it has read up to it.";
             case OUTSIDE_LOG ->
                 "If these brokers are a copy of another cluster, the segment belongs to the original,"
                         + " and the copy needs its own bucket or prefix. If disks were lost, restore the newest ones if"

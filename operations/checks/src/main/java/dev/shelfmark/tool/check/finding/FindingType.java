@@ -2,6 +2,7 @@ package dev.shelfmark.tool.check.finding;
 
 import dev.shelfmark.audit.status.NextSteps;
 import dev.shelfmark.tool.support.cluster.ClusterIdentity;
+import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.cluster.StaleOffsets;
 import java.util.List;
 import java.util.stream.Stream;
@@ -43,7 +44,7 @@ public enum FindingType {
             "A repair can rewrite the row from the segment's objects. However, if a newer release of"
                     + " Shelfmark wrote the row, use that release instead. If the objects are wrong rather"
                     + " than the row, restore them. If you cannot, " + ClusterIdentity.CHECK_FIRST
-                    + ". Then remove the objects, and give up their records with --retire."),
+                    + ". Then follow docs/guides/repair.md#give-up-a-damaged-segment."),
     OUTDATED_ROWS(
             "The catalogue has lost changes to a partition. Brokers may miss segments, refuse the"
                     + " partition, or count expired segments towards retention.bytes.",
@@ -53,8 +54,8 @@ public enum FindingType {
                     + " reach the segment.",
             "First " + ClusterIdentity.CHECK_FIRST
                     + ". If the prefix is correct too, restore the objects from an earlier"
-                    + " version or a copy. As a last resort, move consumers past the segment's offsets and retire"
-                    + " the row once it is older than --age, which leaves a gap or permanently moves the log start offset."),
+                    + " version or a copy. As a last resort, " + Coverage.GROUPS_FIRST + ". Only then retire"
+                    + " the row, once it is older than --age, which leaves a gap or permanently moves the log start offset."),
     DAMAGED_SEGMENT(
             "A segment's objects are damaged or unreadable. Consumers that reach the segment may get"
                     + " stuck, skip records, or see aborted records.",

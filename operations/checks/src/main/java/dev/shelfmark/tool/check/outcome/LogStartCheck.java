@@ -49,7 +49,8 @@ public final class LogStartCheck {
     private static final String SEARCH_BUCKET = "The bucket may still have the records, so run 'shelfmark check' with"
             + " --bucket and without --inventory, and resolve the other findings first" + GUIDE;
     private static final String GIVE_UP = "The leader finds no record at these offsets either. Unless you can restore"
-            + " the records, free the consumers with the kafka-delete-records.sh command that 'shelfmark check' prints.";
+            + " the records, move the consumer groups past them, and only then run the kafka-delete-records.sh"
+            + " command that 'shelfmark check' prints.";
     private static final String NO_BUCKET =
             " The bucket was not searched, so first run 'shelfmark check' with --bucket.";
 
