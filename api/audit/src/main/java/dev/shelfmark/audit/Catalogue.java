@@ -151,6 +151,10 @@ public interface Catalogue extends AutoCloseable {
      * Finds the first segment that has a record with this timestamp or a later one, as a broker does for
      * {@code offsetsForTimes}. This reads every live segment of the partition.
      *
+     * <p>A segment counts as abandoned by an unclean election, and is not the answer, if a later leader epoch begins at or
+     * before its last offset. The catalogue learns of an epoch only from uploads, so a broker may answer differently until
+     * the new leader has uploaded a segment, or if a second unclean election has returned to the earlier log.
+     *
      * @param fromOffset segments that end before this offset are ignored. Pass the log start offset if you know it, or 0
      */
     Lookup lookUpTime(Partition partition, Instant time, long fromOffset);
@@ -185,9 +189,12 @@ public interface Catalogue extends AutoCloseable {
 
     /**
      * Returns the changes that follow a position, and the next position. If you always continue from the position of the
-     * last answer, you get every change exactly once, in each partition's order, or else an exception. Imported segments
-     * and the deletion mark have no history, and are not gaps. Call this more often than {@code history.retention.ms}. After
-     * a longer pause, the deletion of a segment can go unnoticed if its partition was also imported, repaired or deleted.
+     * last answer, you get every change exactly once, in each partition's order, or else an exception. The deletion mark
+     * and a cluster's first migration have no history, and are not gaps. What has changed after a rollback is a gap, which is
+     * reported when the next migration imports it. Until then the cluster has no changes, and only {@link #warnings} tells why.
+     *
+     * <p>Call this more often than {@code history.retention.ms}. After a longer pause, the deletion of a segment can go
+     * unnoticed if its partition was also imported, repaired or deleted.
      *
      * <p>A position is opaque ASCII text, of up to about 50 bytes for each partition. It stays valid across restarts, and
      * you can use it more than once. A call reads a row for each partition, and the new entries of the partitions that have

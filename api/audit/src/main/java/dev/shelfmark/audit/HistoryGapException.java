@@ -4,8 +4,9 @@ import java.util.List;
 
 /**
  * {@link Catalogue#changesAfter} cannot give every change of some partitions exactly once. Either entries have expired or
- * were never recorded, or the database has gone back in time, and has lost changes that you already have. The message says
- * which of these happened. Asking again with the same position does not help.
+ * were never recorded, as between a rollback and the next migration, or the database has gone back in time, and has lost
+ * changes that you already have. The message says which of these happened. Asking again with the same position does
+ * not help.
  */
 public final class HistoryGapException extends AuditException {
     private static final long serialVersionUID = 1;

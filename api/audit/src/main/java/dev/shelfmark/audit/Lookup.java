@@ -8,7 +8,7 @@ import java.util.Optional;
  * explain why other segments with the same offset do not qualify.
  *
  * @param candidates the live segments that contain the offset, beginning with those that a broker would read. A lookup
- *     by time has no candidates other than its answer
+ *     by time has its answer, and then the segments that it has passed over because of an unclean election
  */
 public record Lookup(List<Candidate> candidates) {
 

@@ -236,8 +236,10 @@ final class CatalogueTest {
         put(orders0, 0, 1, 3, COPY_SEGMENT_FINISHED);
         String uploadedAgain = put(orders0, 0, 1, 2, COPY_SEGMENT_FINISHED);
         String ofLaterEpoch = put(orders0, 5, 2, 1, COPY_SEGMENT_FINISHED);
-        put(orders0, 5, 3, 0, COPY_SEGMENT_STARTED);
         Partition partition = catalogue.partitions(ORDERS).get(0);
+        assertThat(catalogue.lookUpTime(partition, daysAgo(1), 0).segment().map(Segment::id))
+                .contains(ofLaterEpoch);
+        put(orders0, 5, 3, 0, COPY_SEGMENT_STARTED);
 
         assertThat(catalogue.lookUp(partition, 7, 1).segment().map(Segment::id)).contains(uploadedAgain);
         assertThat(catalogue.lookUp(partition, 7).segment().map(Segment::id)).contains(ofLaterEpoch);
@@ -245,8 +247,10 @@ final class CatalogueTest {
                 .extracting(Lookup.Candidate::answer)
                 .containsExactly(true, true, false, false);
         assertThat(catalogue.lookUp(partition, 15).segment()).isEmpty();
-        assertThat(catalogue.lookUpTime(partition, daysAgo(1), 0).segment().map(Segment::id))
-                .contains(ofLaterEpoch);
+        assertThat(catalogue.lookUpTime(partition, daysAgo(1), 0).candidates())
+                .as("once epoch 3 has begun to upload the same offsets")
+                .extracting(Lookup.Candidate::answer)
+                .containsExactly(false);
     }
 
     @Test

@@ -412,17 +412,16 @@ final class HistoryFeedTest {
     }
 
     @Test
-    void anImportIsNoGapButExpiredChangesAfterItAre() {
-        database.putCluster(new ClusterRecord("c", ClusterState.IMPORTING, 2, now, "test", ""));
-        poll();
+    void aFirstImportIsNoGapButExpiredChangesAfterItAre() {
+        moveCluster(ClusterState.IMPORTING);
+        position = catalogue().newestPosition(Filter.all());
         importing = true;
         upload(ORDERS);
         assertThat(poll()).isEmpty();
         upload(ORDERS);
         upload(OTHER);
         importing = false;
-        database.putCluster(
-                new ClusterRecord("c", ClusterState.READY, 3, now, "test", "", CatalogueCondition.ORDINARY));
+        moveCluster(ClusterState.READY);
         now = now.plusSeconds(1);
         upload(ORDERS);
         String beforeCutover = position;
@@ -431,6 +430,35 @@ final class HistoryFeedTest {
         letEverythingExpire();
         position = beforeCutover;
         acceptGap("expired", "orders-0");
+    }
+
+    private void moveCluster(ClusterState state) {
+        long revision = database.clusters().get(0).revision() + 1;
+        assertThat(database.putCluster(new ClusterRecord("c", state, revision, now, "test", "")))
+                .isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void whatChangedAfterARollbackIsAGapWhenTheClusterReturns(boolean beginsAfterRollback) {
+        UUID expiring = upload(ORDERS);
+        upload(OTHER);
+        poll();
+        moveCluster(ClusterState.BRIDGED);
+        if (beginsAfterRollback) {
+            position = catalogue().newestPosition(Filter.all());
+        }
+        assertThat(poll()).isEmpty();
+        moveCluster(ClusterState.IMPORTING);
+        assertThat(poll()).isEmpty();
+        importing = true;
+        delete(ORDERS, expiring);
+        importing = false;
+        moveCluster(ClusterState.READY);
+
+        acceptGap("not recorded", "orders-0");
+        upload(ORDERS);
+        assertThat(poll()).containsExactly(5L, 6L);
     }
 
     @Test

@@ -102,6 +102,7 @@ final class PrivilegesTest {
                         "topic_partition select");
         assertThat(privileges("auditor", "shelfmark_audit"))
                 .containsExactly(
+                        "clusters select",
                         "epoch_coverage select",
                         "history select",
                         "partitions select",

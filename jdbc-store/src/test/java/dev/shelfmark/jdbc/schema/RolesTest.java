@@ -150,6 +150,24 @@ final class RolesTest {
     }
 
     @Test
+    void anUpgradeLetsTheAuditorAndItsMembersReadAViewThatTheReleaseAdds() {
+        createRoles();
+        grantsOfAnUpgrade();
+        database.execute("create role dashboard in role shelfmark_auditor");
+        // As an earlier release has left the schema.
+        database.execute("drop view shelfmark_audit.clusters");
+        database.execute("update shelfmark.schema_history set checksum = 1 where description = 'audit views'");
+        try (CatalogueStore store = database.store(JdbcStoreConfig.USER, BROKER, JdbcStoreConfig.PASSWORD, BROKER)) {
+            store.verify();
+            store.listing().verify();
+        }
+
+        assertThat(grantsOfAnUpgrade())
+                .containsExactly("privileges of an auditor: shelfmark_auditor (select on shelfmark_audit.clusters)");
+        database.execute("set role dashboard; select * from shelfmark_audit.clusters");
+    }
+
+    @Test
     void anAuditorReadsTheViewsAlthoughNewFunctionsAreNotPublic() {
         createRoles();
         database.execute(

@@ -29,7 +29,8 @@ import java.util.zip.GZIPOutputStream;
  * What is behind the text of a position. Programs store that text, so later releases must be able to read this format. It
  * is compressed with gzip, whose checksum also reveals a text that was cut off.
  *
- * @param clustersInUse the clusters whose brokers already used the catalogue. Any other cluster may still be imported
+ * @param clustersInUse the clusters whose brokers have ever used the catalogue. Any other cluster may still have its first
+ *     import ahead of it
  */
 record FeedPosition(Filter filter, Set<String> clustersInUse, Map<PartitionKey, Cursor> cursors) {
 

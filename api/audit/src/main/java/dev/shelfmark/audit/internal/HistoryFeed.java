@@ -14,6 +14,7 @@ import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ClusterState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -137,14 +138,15 @@ final class HistoryFeed {
         return from.cursors().getOrDefault(partition.key(), Cursor.before(partition));
     }
 
-    /** A cluster stays in use while it is paused, for example for a repair, but not after a rollback. */
+    /**
+     * A cluster stays in use while it is paused, and after a rollback. The next migration imports what has changed since the
+     * rollback without any history, and that must be a gap, because the caller already has the older state.
+     */
     private Set<String> clustersInUse() {
         return clusters.stream()
-                .filter(cluster -> switch (cluster.state().sourceOfTruth()) {
-                    case CATALOGUE -> true;
-                    case TOPIC -> false;
-                    case NEITHER -> from.clustersInUse().contains(cluster.clusterId());
-                })
+                .filter(cluster -> cluster.state().sourceOfTruth() == ClusterState.SourceOfTruth.CATALOGUE
+                        || cluster.state() == ClusterState.BRIDGED
+                        || from.clustersInUse().contains(cluster.clusterId()))
                 .map(ClusterRecord::clusterId)
                 .collect(Collectors.toSet());
     }

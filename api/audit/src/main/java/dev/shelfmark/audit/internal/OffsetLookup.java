@@ -19,7 +19,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -87,8 +89,10 @@ record OffsetLookup(CatalogueListing listing, Partition partition) {
     }
 
     /**
-     * Finds the same segment as Kafka's RemoteLogManager: the first finished segment, by leader epoch and start offset,
-     * that has a record with this timestamp or a later one, and ends at or after the given offset.
+     * Searches as Kafka's RemoteLogManager does: for the first finished segment, by leader epoch and start offset, that has
+     * a record with this timestamp or a later one, and ends at or after the given offset. Kafka passes over the segments that
+     * an unclean election has abandoned. Only the leader knows them for sure, so we infer them from the other segments, and
+     * list those that we have passed over.
      */
     Lookup ofTimestamp(Instant time, long offset) {
         PartitionKey key = Values.key(partition);
@@ -96,24 +100,41 @@ record OffsetLookup(CatalogueListing listing, Partition partition) {
         if (isDeleted(summary)) {
             return NOTHING;
         }
-        Comparator<SegmentRecord> order = Comparator.comparingInt((SegmentRecord segment) -> epochFrom(segment, offset))
-                .thenComparing(SegmentRecord::startOffset)
-                .thenComparing(SegmentRecord::finishedVersion, Comparator.reverseOrder());
-        SegmentRecord first = null;
+        List<SegmentRecord> matching = new ArrayList<>();
+        NavigableMap<Integer, Long> epochStarts = new TreeMap<>();
         for (SegmentRecord segment : listing.segments(key, Kept.LIVE)) {
+            segment.leaderEpochs().toMap().forEach((epoch, start) -> epochStarts.merge(epoch, start, Math::min));
             if (DeletionMark.applyTo(segment, summary).finished()
                     && segment.maxTimestampMs() >= Conditions.millis(time)
-                    && segment.endOffset() >= offset
-                    && (first == null || order.compare(segment, first) < 0)) {
-                first = segment;
+                    && segment.endOffset() >= offset) {
+                matching.add(segment);
             }
         }
-        if (first == null) {
-            return NOTHING;
+        matching.sort(Comparator.comparingInt((SegmentRecord segment) -> epochFrom(segment, offset))
+                .thenComparing(SegmentRecord::startOffset)
+                .thenComparing(SegmentRecord::finishedVersion, Comparator.reverseOrder()));
+
+        List<Candidate> candidates = new ArrayList<>();
+        for (SegmentRecord segment : matching) {
+            Optional<String> abandoned = whyAbandoned(segment, epochStarts);
+            if (abandoned.isEmpty()) {
+                String why = "selected: the first segment of epoch " + epochFrom(segment, offset)
+                        + " with a record dated " + time + " or later";
+                candidates.add(0, candidate(segment, true, why));
+                break;
+            }
+            candidates.add(candidate(segment, false, abandoned.get()));
         }
-        String why = "selected: the first segment of epoch " + epochFrom(first, offset) + " with a record dated " + time
-                + " or later";
-        return new Lookup(List.of(candidate(first, true, why)));
+        return new Lookup(candidates);
+    }
+
+    /** After a clean election, a later epoch begins only after the last offset that an earlier leader has uploaded. */
+    private static Optional<String> whyAbandoned(SegmentRecord segment, NavigableMap<Integer, Long> epochStarts) {
+        return epochStarts.tailMap(segment.leaderEpochs().lastEpoch(), false).entrySet().stream()
+                .filter(later -> later.getValue() <= segment.endOffset())
+                .findFirst()
+                .map(later -> "probably abandoned by an unclean election, because epoch " + later.getKey()
+                        + " began at offset " + later.getValue() + " or earlier");
     }
 
     /** Returns the epoch of the segment's first record at or after the given offset. */

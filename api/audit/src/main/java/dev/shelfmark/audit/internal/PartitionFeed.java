@@ -26,9 +26,9 @@ import java.util.stream.Stream;
  *   <li>The entries explain the partition's number of live segments.
  * </ol>
  *
- * <p>An import does change rows without entries, so it is recognised by the rows' times instead.
+ * <p>A first import does change rows without entries, so it is recognised by the rows' times instead.
  *
- * @param importedBefore the time of the cluster's last change of state, if an import may have run since the cursor was made
+ * @param importedBefore the time of the cluster's last change of state, if a first import may have run since the cursor was made
  */
 record PartitionFeed(CatalogueRows rows, ListedPartition partition, Cursor cursor, Optional<Instant> importedBefore) {
 

@@ -122,7 +122,7 @@ final class AuditApiGuideTest {
     }
 
     @Test
-    void theFeedContinuesAfterItIsKilled() throws IOException {
+    void theFeedContinuesAfterItIsKilledAndWarnsOfARollback() throws IOException {
         SkippedBackEnds.abortIfNamed("postgres");
         try (LocalPostgres server = LocalPostgres.startTemporary()) {
             server.createRole("feed", "feed");
@@ -133,6 +133,7 @@ final class AuditApiGuideTest {
             Path file = settingsFile("feed.properties", "jdbc", settings);
             for (int run = 1; run <= 2; run++) {
                 fill("jdbc", settings);
+                server.execute("kafka", "update shelfmark.cluster set state = 'bridged'");
                 ProcessBuilder builder = new ProcessBuilder(
                                 System.getProperty("java.home") + "/bin/java",
                                 "-cp",
@@ -151,6 +152,7 @@ final class AuditApiGuideTest {
                             .until(() -> server.query(
                                             "kafka", "select count(*) || ' ' || count(distinct changes) from changes")
                                     .equals(expected));
+                    assertThat(project.resolve("feed.log")).content().contains("the catalogue has only a copy");
                 } finally {
                     feed.destroyForcibly();
                 }

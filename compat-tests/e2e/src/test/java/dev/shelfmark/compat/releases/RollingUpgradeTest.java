@@ -157,6 +157,8 @@ class RollingUpgradeTest {
         JdbcCatalogue catalogue = closeLater(JdbcCatalogue.start());
         catalogue.createDatabase("previous");
         PreviousRelease.upgradeSchema(catalogue.ownerSettings("previous"), scratch);
+        // This view is the only addition.
+        catalogue.server().execute(JdbcCatalogue.DATABASE, "drop view shelfmark_audit.clusters");
 
         assertThat(dump(catalogue, JdbcCatalogue.DATABASE, "--schema-only"))
                 .contains("CREATE TABLE shelfmark.segment (", "GRANT SELECT ON TABLE shelfmark.cluster TO broker;")

@@ -71,6 +71,15 @@ $$;
 -- The rest of this transaction creates its objects in the audit schema.
 select set_config('search_path', format('%I, %I', current_schema() || '_audit', current_schema()), true);
 
+-- source_of_truth must agree with ClusterState.sourceOfTruth.
+create or replace view clusters as
+select cluster_id,
+       state,
+       state in ('ready', 'draining_to_bridged') as source_of_truth,
+       changed_at
+from cluster;
+comment on view clusters is 'One row per Kafka cluster. Unless source_of_truth is true, the cluster''s brokers do not use the catalogue, so its rows in the other views may be out of date. changed_at is the last change of this row.';
+
 -- While a partition has the deletion mark (deletion = 3), all its live segments count as DELETE_SEGMENT_STARTED. See
 -- DeletionMark.
 create or replace view segments as

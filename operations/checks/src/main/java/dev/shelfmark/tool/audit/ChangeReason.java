@@ -34,7 +34,8 @@ final class ChangeReason {
             return null;
         }
         if (reason == Change.Reason.TOPIC_DELETION) {
-            return topic == null ? "topic deletion" : "tiering turned off";
+            // Both look the same to a plugin, and a topic that has gone may have had its tiering turned off first.
+            return topic == null ? "topic deletion or tiering turned off" : "tiering turned off";
         }
         if (neverFinished(change)) {
             return reason == null ? "failed upload" : "replaced upload";

@@ -171,6 +171,27 @@ final class HistoryCommandTest {
                 .containsExactly("retention.ms", "repair");
     }
 
+    /** Even a topic that has gone may have had its tiering turned off first. */
+    @Test
+    void theEndOfTieringIsNotTakenForTheDeletionOfTheTopic() {
+        report(
+                orders,
+                "orders",
+                new AddSegment(first),
+                new UpdateSegment(
+                        first.segmentId(),
+                        DELETE_SEGMENT_STARTED,
+                        null,
+                        5,
+                        MOMENT_MS,
+                        StateChangeReason.TOPIC_DELETION));
+
+        assertThat(why("--broker 5")).containsExactly("topic deletion or tiering turned off");
+        assertThat(why("--broker 5 --bootstrap-server b:1")).containsExactly("topic deletion or tiering turned off");
+        shell.topic(orders.topicId(), "orders", -1);
+        assertThat(why("--broker 5 --bootstrap-server b:1")).containsExactly("tiering turned off");
+    }
+
     private Stream<String> why(String options) {
         return shell.runConfigured("history --output csv --columns why " + options)
                 .exits(0)

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.cluster.ClusterRecord;
@@ -17,6 +18,7 @@ import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -215,6 +217,71 @@ final class InspectionCommandsTest {
         assertThat(lookup("--timestamp", "2h").exits(0).out())
                 .contains("true," + TextualId.of(twoEpochs.segmentId()), "the first segment of epoch 3");
         assertThat(lookup("--timestamp", "2026-05-03T10:00:00Z").exits(1).err()).contains("no segment matches");
+    }
+
+    @Test
+    void lookupByTimestampPassesOverWhatAnUncleanElectionHasAbandoned() {
+        SegmentRecord abandoned =
+                AuditFixture.segment(COPY_SEGMENT_FINISHED, 104, 207, Map.of(0, 104L), Duration.ofHours(3));
+        SegmentRecord rewritten = AuditFixture.segment(COPY_SEGMENT_STARTED, 104, 207, Map.of(1, 104L), HOUR);
+        AuditFixture unclean = AuditFixture.of(shell.store(), "unclean", 0)
+                .put(
+                        AuditFixture.segment(COPY_SEGMENT_FINISHED, 0, 103, Map.of(0, 0L), Duration.ofHours(5)),
+                        abandoned,
+                        rewritten);
+        String command = "segments --topic unclean --output csv --columns answer,segmentId --timestamp ";
+        String passedOver = "false," + TextualId.of(abandoned.segmentId());
+
+        assertThat(shell.runConfigured(command + "4h").exits(1).out().lines().skip(1))
+                .containsExactly(passedOver);
+
+        unclean.put(AuditFixture.copy(rewritten, COPY_SEGMENT_FINISHED, 0));
+        assertThat(shell.runConfigured(command + "4h").exits(0).out().lines().skip(1))
+                .containsExactly("true," + TextualId.of(rewritten.segmentId()), passedOver);
+        assertThat(shell.runConfigured("segments --topic unclean --timestamp 4h")
+                        .out())
+                .contains("epoch 1 began at offset 104 or earlier");
+        assertThat(shell.runConfigured(command + "6h").exits(0).out().lines().skip(1))
+                .singleElement()
+                .asString()
+                .startsWith("true,");
+    }
+
+    @Test
+    void lookupByTimestampTakesNoOverlapAfterACleanElectionForAnAbandonedSegment() {
+        SegmentRecord ofOldLeader = AuditFixture.segment(COPY_SEGMENT_FINISHED, 0, 103, Map.of(0, 0L), HOUR);
+        AuditFixture.of(shell.store(), "clean", 0)
+                .put(ofOldLeader, AuditFixture.segment(COPY_SEGMENT_FINISHED, 50, 150, Map.of(0, 50L, 1, 104L), HOUR));
+
+        assertThat(shell.runConfigured("segments --topic clean --output csv --columns answer,segmentId --timestamp 2h")
+                        .exits(0)
+                        .out()
+                        .lines()
+                        .skip(1))
+                .containsExactly("true," + TextualId.of(ofOldLeader.segmentId()));
+    }
+
+    @Test
+    void theGuideForDeadlinesCountsUnfinishedUploadsAndDeletions() throws IOException {
+        AuditFixture stuck = AuditFixture.of(shell.store(), "stuck", 0);
+        for (SegmentState state : List.of(COPY_SEGMENT_STARTED, COPY_SEGMENT_FINISHED, DELETE_SEGMENT_STARTED)) {
+            stuck.put(AuditFixture.segment(state, 0, 9, Map.of(0, 0L), Duration.ofDays(365)));
+        }
+        String command = Files.readAllLines(Path.of("../..", "docs", "guides", "audit.md")).stream()
+                .filter(line -> line.startsWith("shelfmark topics --older-than"))
+                .findFirst()
+                .orElseThrow()
+                .replaceFirst("shelfmark (.*)", "$1 --output csv --columns topic,segments");
+
+        assertThat(shell.runConfigured(command).exits(0).out().lines()).contains("stuck,3");
+        stuck.markForDeletion(Shell.NOW);
+        assertThat(shell.runConfigured(command).exits(0).out().lines()).contains("stuck,3");
+    }
+
+    @Test
+    void aCapitalMIsNotTakenForMinutes() {
+        assertThat(shell.runConfigured("segments --older-than 1M").exits(2).err())
+                .contains("1m for minutes", "30d");
     }
 
     @Test

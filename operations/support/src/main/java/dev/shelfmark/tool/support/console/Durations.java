@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.support.console;
 
+import java.math.BigInteger;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,6 +18,7 @@ public final class Durations {
 
     private static final Pattern SHORT =
             Pattern.compile("([0-9]+) ?(ms|s|sec|seconds?|m|min|minutes?|h|hours?|d|days?|w|weeks?)");
+    private static final Pattern CAPITAL_M = Pattern.compile("([0-9]+) ?M");
     private static final Pattern MOMENT = Pattern.compile("([0-9]{4}-[0-9]{2}-[0-9]{2})(?:[Tt ]([0-9:.]+))? ?(\\S*)");
 
     // Larger values could overflow sums in Java or in a store.
@@ -68,7 +70,18 @@ public final class Durations {
         }
     }
 
+    /** Many tools mean months by a capital M, and taking it for minutes would select far more than was meant. */
+    private static void refuseCapitalM(String text) {
+        Matcher parts = CAPITAL_M.matcher(text);
+        if (parts.matches()) {
+            BigInteger number = new BigInteger(parts.group(1));
+            throw new TypeConversionException("'" + text + "' could mean minutes or months: write " + number
+                    + "m for minutes, or " + number.multiply(BigInteger.valueOf(30)) + "d for months of 30 days");
+        }
+    }
+
     private static Optional<Duration> duration(String text) {
+        refuseCapitalM(text);
         Matcher parts = SHORT.matcher(text.toLowerCase(Locale.ROOT));
         try {
             Duration duration = parts.matches()

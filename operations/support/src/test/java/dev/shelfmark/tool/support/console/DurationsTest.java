@@ -32,6 +32,19 @@ final class DurationsTest {
     }
 
     @Test
+    void aCapitalMIsRefusedWithTheSpellingsForMinutesAndDays() {
+        for (String text : List.of("6M", "6 M")) {
+            assertThatThrownBy(() -> Durations.age(text)).hasMessageContainingAll(text, "6m for minutes", "180d");
+            assertThatThrownBy(() -> Durations.moment(text + " ago", NOW))
+                    .hasMessageContainingAll(text, "6m for minutes", "180d");
+        }
+        for (String text : List.of("6m", "PT6M", "6 MIN", "360S")) {
+            assertThat(Durations.age(text)).as(text).hasMinutes(6);
+        }
+        assertThat(Durations.age("180d")).hasDays(180);
+    }
+
+    @Test
     void ambiguousOrImpossibleValuesAreRefused() {
         for (String text : List.of("2026-02-30", "01/02/2026", "2 months ago", "2026-12-23 04:30 pm", "7")) {
             assertThatThrownBy(() -> Durations.moment(text, NOW)).hasMessageContaining("'" + text + "' is not a time");
