@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicIdPartition;
@@ -31,6 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code dump} on segments that Kafka's own classes wrote. */
 @Tag("integration")
 final class DumpTest {
+
+    private static final String BROKERS = "--bootstrap-server broker:9092";
 
     private final TieredPartition orders;
 
@@ -101,6 +104,88 @@ final class DumpTest {
         assertThat(offsets(result)).containsExactly(0, 1, 4, 5);
         assertThat(result.err()).contains("offsets 2 to 2 of orders-0 are left out", "no segment holds offsets 3 to 3");
         dump("--from-offset 4").exits(0);
+    }
+
+    /** Uploads a segment of two records whose row no longer counts. */
+    private void uploadDeleted() throws IOException {
+        orders.write(1).upload(row -> row.state(SegmentState.DELETE_SEGMENT_FINISHED));
+    }
+
+    private void leaderReports(long logStart, long localStart) {
+        orders.shell.topic(orders.rows.key().topicId(), "orders", -1);
+        orders.shell.logStart("orders", 0, logStart, 0);
+        orders.shell.localStart(orders.rows.key().topicId(), "orders", 0, localStart);
+    }
+
+    @Test
+    void reportsAGapAtTheStartOfTheLog() throws IOException {
+        uploadDeleted();
+        orders.write(1).upload();
+        orders.write(1).upload();
+        leaderReports(0, 6);
+
+        Shell.Result result = dump(BROKERS).exits(1);
+
+        assertThat(offsets(result)).containsExactly(2, 3, 4, 5);
+        assertThat(result.err()).contains("no segment holds offsets 0 to 1 of orders-0");
+        dump(BROKERS + " --from-offset 2").exits(0);
+        dump(BROKERS + " --since 1970-01-01T00:00:04Z").exits(0);
+        dump("--bootstrap-server none").exits(0);
+    }
+
+    @Test
+    void reportsAGapBeforeTheLocalLogButNotTheUntieredEnd() throws IOException {
+        orders.write(1).upload();
+        uploadDeleted();
+        leaderReports(0, 4);
+
+        assertThat(dump(BROKERS).exits(1).err()).contains("no segment holds offsets 2 to 3 of orders-0");
+        dump(BROKERS + " --to-offset 1").exits(0);
+        dump(BROKERS + " --until 1970-01-01T00:00:01Z").exits(0);
+
+        leaderReports(0, 2);
+        assertThat(offsets(dump(BROKERS).exits(0))).containsExactly(0, 1);
+    }
+
+    @Test
+    void reportsAPartitionThatHasLostAllOfItsSegments() throws IOException {
+        orders.write(1).upload();
+        leaderReports(0, 2);
+        AuditFixture.of(orders.shell.store(), "orders", 1).summaryOf(0, 0, Map.of());
+        orders.shell.localStart(orders.rows.key().topicId(), "orders", 1, 10);
+
+        assertThat(dump(BROKERS).exits(1).err()).contains("no segment holds offsets 0 to 9 of orders-1");
+
+        orders.shell.logStart("orders", 1, 10, 0);
+        dump(BROKERS).exits(0);
+    }
+
+    @Test
+    void retentionDuringTheDumpIsNoGap() throws IOException {
+        uploadDeleted();
+        orders.write(1).upload();
+        leaderReports(0, 4);
+        afterTheFirstLogStart(() -> orders.shell.logStart("orders", 0, 2, 0));
+
+        Shell.Result result = dump(BROKERS).exits(0);
+
+        assertThat(offsets(result)).containsExactly(2, 3);
+        assertThat(result.err().lines()).containsExactly("printed 2 records");
+    }
+
+    @Test
+    void aGapThatTheLeaderDoesNotConfirmIsOnlyNoted() throws IOException {
+        uploadDeleted();
+        orders.write(1).upload();
+        leaderReports(0, 4);
+        afterTheFirstLogStart(() -> orders.shell.brokers.hang(new TopicPartition("orders", 0)));
+
+        assertThat(dump(BROKERS).exits(0).err()).contains("cannot tell whether segments are missing", "orders-0");
+    }
+
+    /** Changes something between the leader's first and second answer about its log start. */
+    private void afterTheFirstLogStart(Runnable change) {
+        orders.shell.brokers.onLogRanges = () -> orders.shell.brokers.onLogRanges = change;
     }
 
     @Test

@@ -1,8 +1,10 @@
 package dev.shelfmark.tool.audit.dump;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.math.LongMath;
 import dev.shelfmark.audit.internal.Values;
+import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.audit.CatalogueReader;
 import dev.shelfmark.tool.audit.InspectCommand;
@@ -93,23 +95,23 @@ public final class DumpCommand extends InspectCommand {
     @Override
     protected void run(CatalogueReader catalogue) {
         RecordSelection selection = selection();
-        List<ListedPartition> partitions = catalogue.partitions(filter(), List.of()).stream()
-                .filter(partition -> partition.liveSegments() > 0)
-                .toList();
-        TopicRows.requireOneTopic(partitions);
-        Map<ListedPartition, Long> logStarts = logStarts(partitions);
+        List<ListedPartition> partitions = partitionsOfOneTopic(catalogue);
         RecordPrinter printer = new RecordPrinter(out(), encoding);
-        try (RemoteStorage storage = plugin.open()) {
-            for (Map.Entry<ListedPartition, Long> start : logStarts.entrySet()) {
-                ListedPartition partition = start.getKey();
-                Lineage log = new Lineage(TopicRows.live(catalogue.listing(), partition), start.getValue());
-                try (PartitionReader reader =
-                        new PartitionReader(storage, partition, log.slices(), selection, context()::requireRunning)) {
-                    for (Record record = reader.next(); record != null; record = reader.next()) {
-                        printer.print(partition, record);
-                    }
-                    printOmissions(partition, reader);
-                }
+        try (Brokers cluster =
+                brokers.connect(context(), partitions.get(0).key().clusterId())) {
+            TopicPresence presence = TopicPresence.ask(
+                    cluster, partitions.stream().map(Values::partition).toList());
+            if (cluster != null && presence.isPresent(Values.partition(partitions.get(0)))) {
+                Map<ListedPartition, Long> logStarts = logStarts(presence, partitions);
+                GapsAtEnds ends = new GapsAtEnds(cluster, logStarts.keySet(), err()::note);
+                print(catalogue, logStarts, ends, selection, printer);
+            } else {
+                err().note("the log start offset is unknown, so the output may include records that were"
+                        + " removed with delete-records; "
+                        + (cluster == null
+                                ? "add --bootstrap-server to exclude them"
+                                : "the brokers do not show this topic"));
+                print(catalogue, Maps.toMap(partitions, all -> 0L), null, selection, printer);
             }
         } finally {
             out().flush();
@@ -117,6 +119,46 @@ public final class DumpCommand extends InspectCommand {
         err().println("printed " + Formats.count(printer.printed(), "record"));
         if (mayLackRows()) {
             exitWith(ExitCode.REFUSED.code());
+        }
+    }
+
+    /** Includes the topic's partitions without a live segment, because they may have lost all of their segments. */
+    private List<ListedPartition> partitionsOfOneTopic(CatalogueReader catalogue) {
+        List<ListedPartition> selected = catalogue.partitions(filter(), List.of());
+        List<ListedPartition> tiered = selected.stream()
+                .filter(partition -> partition.liveSegments() > 0)
+                .toList();
+        TopicRows.requireOneTopic(tiered);
+        PartitionKey any = tiered.get(0).key();
+        return selected.stream()
+                .filter(partition -> partition.key().topicId().equals(any.topicId())
+                        && partition.key().clusterId().equals(any.clusterId()))
+                .toList();
+    }
+
+    /**
+     * Prints each partition from its log start offset on.
+     *
+     * @param ends null if no leader can say where the logs should begin and end
+     */
+    private void print(
+            CatalogueReader catalogue,
+            Map<ListedPartition, Long> logStarts,
+            @Nullable GapsAtEnds ends,
+            RecordSelection selection,
+            RecordPrinter printer) {
+        try (RemoteStorage storage = plugin.open()) {
+            logStarts.forEach((partition, logStart) -> {
+                Lineage log = new Lineage(TopicRows.live(catalogue.listing(), partition), logStart);
+                try (PartitionReader reader =
+                        new PartitionReader(storage, partition, log.slices(), selection, context()::requireRunning)) {
+                    for (Record record = reader.next(); record != null; record = reader.next()) {
+                        printer.print(partition, record);
+                    }
+                    out().flush();
+                    printOmissions(partition, reader, ends == null ? List.of() : ends.of(partition, logStart, reader));
+                }
+            });
         }
     }
 
@@ -140,24 +182,11 @@ public final class DumpCommand extends InspectCommand {
      * Returns the partitions to print, each with the offset at which it begins. A partition whose leader does not tell
      * that offset is left out, because an operator who names the brokers expects to see no deleted records.
      */
-    private Map<ListedPartition, Long> logStarts(List<ListedPartition> partitions) {
-        try (Brokers cluster =
-                brokers.connect(context(), partitions.get(0).key().clusterId())) {
-            TopicPresence presence = TopicPresence.ask(
-                    cluster, partitions.stream().map(Values::partition).toList());
-            if (!presence.isPresent(Values.partition(partitions.get(0)))) {
-                err().note("the log start offset is unknown, so the output may include records that were"
-                        + " removed with delete-records; "
-                        + (cluster == null
-                                ? "add --bootstrap-server to exclude them"
-                                : "the brokers do not show this topic"));
-                return Maps.toMap(partitions, all -> 0L);
-            }
-            presence.whyStartsAreUnknown().forEach(this::warnOfUnknownStart);
-            return Maps.filterValues(
-                    Maps.toMap(partitions, partition -> presence.logStart(Values.partition(partition))),
-                    start -> start >= 0);
-        }
+    private Map<ListedPartition, Long> logStarts(TopicPresence presence, List<ListedPartition> partitions) {
+        presence.whyStartsAreUnknown().forEach(this::warnOfUnknownStart);
+        return Maps.filterValues(
+                Maps.toMap(partitions, partition -> presence.logStart(Values.partition(partition))),
+                start -> start >= 0);
     }
 
     private void warnOfUnknownStart(String why) {
@@ -169,15 +198,14 @@ public final class DumpCommand extends InspectCommand {
         exitWith(ExitCode.REFUSED.code());
     }
 
-    private void printOmissions(ListedPartition partition, PartitionReader reader) {
-        out().flush();
+    private void printOmissions(ListedPartition partition, PartitionReader reader, List<OffsetRange> gapsAtEnds) {
         String name = partition.topicName() + "-" + partition.key().partition();
         for (OffsetRange offsets : reader.undecided()) {
             err().note("offsets " + offsets + " of " + name
                     + " are left out, because a transaction in that range does not end in the remote storage."
                     + " Use --isolation-level read_uncommitted to print them");
         }
-        for (OffsetRange offsets : reader.gaps()) {
+        for (OffsetRange offsets : Iterables.concat(reader.gaps(), gapsAtEnds)) {
             err().warning("no segment holds offsets " + offsets + " of " + name + "; run 'shelfmark check'");
             exitWith(ExitCode.REFUSED.code());
         }

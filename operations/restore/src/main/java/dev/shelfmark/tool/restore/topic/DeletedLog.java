@@ -10,39 +10,71 @@ import dev.shelfmark.tool.storage.reader.PartitionReader;
 import dev.shelfmark.tool.storage.reader.RecordSelection;
 import dev.shelfmark.tool.storage.reader.RemoteStorage;
 import dev.shelfmark.tool.storage.reader.TopicRows;
+import dev.shelfmark.tool.support.kafka.LogRange;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The tiered records of a partition that brokers no longer serve, because of retention or the topic's deletion.
  *
  * @param slices the whole tiered log, because a deleted record's transaction may end in a live segment
  * @param end the first offset that the brokers still serve, or {@code Long.MAX_VALUE} if the partition is gone
+ * @param abandoned the segments with records that the brokers no longer serve, but that we cannot copy either, because
+ *     the log has been truncated since and has given their offsets to other records
  */
-record DeletedLog(ListedPartition partition, List<Lineage.Slice> slices, long end) {
+record DeletedLog(ListedPartition partition, List<Lineage.Slice> slices, long end, List<SegmentRecord> abandoned) {
 
     /**
-     * Reads a partition's live and deleted rows.
+     * Reads a partition's live and deleted rows, without those of uploads that never finished.
      *
      * @param deletedSince segments that were deleted before this time are left out
      */
-    static DeletedLog read(CatalogueListing listing, ListedPartition partition, long end, Instant deletedSince) {
+    static List<SegmentRecord> readRows(CatalogueListing listing, ListedPartition partition, Instant deletedSince) {
         Map<UUID, SegmentRecord> rows = new HashMap<>();
         // Live rows first, so that a row that is deleted between the two reads is not missed.
         TopicRows.live(listing, partition).forEach(row -> rows.put(row.segmentId(), row));
         listing.segments(partition.key(), CatalogueListing.Kept.DELETED).forEach(row -> rows.put(row.segmentId(), row));
-        List<SegmentRecord> uploaded = rows.values().stream()
+        return rows.values().stream()
                 .filter(row -> row.finishedVersion() != 0)
                 .filter(row -> row.finished() || row.eventTimestampMs() >= deletedSince.toEpochMilli())
-                .map(row -> row.toBuilder()
-                        .state(SegmentState.COPY_SEGMENT_FINISHED)
-                        .build())
                 .toList();
-        return new DeletedLog(partition, new Lineage(uploaded, 0).slices(), end);
+    }
+
+    /**
+     * Reconstructs the log from its rows.
+     *
+     * @param served null if the partition is gone. It must have been fetched after the rows were read, or a segment
+     *     that expired in between would look abandoned
+     */
+    static DeletedLog of(ListedPartition partition, List<SegmentRecord> rows, @Nullable LogRange served) {
+        Lineage lineage = new Lineage(
+                rows.stream()
+                        .map(row -> row.toBuilder()
+                                .state(SegmentState.COPY_SEGMENT_FINISHED)
+                                .build())
+                        .toList(),
+                0);
+        long end = served == null ? Long.MAX_VALUE : served.start();
+        List<SegmentRecord> abandoned = rows.stream()
+                .filter(row -> !row.finished() || row.endOffset() < end)
+                .filter(row -> !lineage.endsInLog(row) || (served != null && isFromEarlierLog(row, served)))
+                .toList();
+        return new DeletedLog(partition, lineage.slices(), end, abandoned);
+    }
+
+    /**
+     * Whether a segment reaches into the offsets that the leader serves, but is older than the log's first leader epoch.
+     * That is how a partition that has started again looks before its first upload. An unknown epoch counts as newer.
+     */
+    private static boolean isFromEarlierLog(SegmentRecord row, LogRange served) {
+        return row.endOffset() >= served.start()
+                && (served.leaderEpoch() < 0 || row.leaderEpochs().lastEpoch() < served.leaderEpoch());
     }
 
     /** Returns the slices that contain deleted records. */
@@ -64,13 +96,16 @@ record DeletedLog(ListedPartition partition, List<Lineage.Slice> slices, long en
                 .sum();
     }
 
-    /** Returns how many of the {@link #offsets} are not in any segment. */
-    long offsetsInGaps() {
-        long held = deleted().stream()
-                .mapToLong(slice ->
-                        Math.min(end, slice.offsets().end()) - slice.offsets().start())
-                .sum();
-        return offsets().size() - held;
+    /** Returns those of these offsets that are not in any segment, in order. */
+    List<OffsetRange> gapsIn(OffsetRange wanted) {
+        List<OffsetRange> gaps = new ArrayList<>();
+        long next = wanted.start();
+        for (Lineage.Slice slice : slices) {
+            new OffsetRange(next, slice.offsets().start()).intersection(wanted).ifPresent(gaps::add);
+            next = slice.offsets().end();
+        }
+        new OffsetRange(next, wanted.end()).intersection(wanted).ifPresent(gaps::add);
+        return gaps;
     }
 
     /** Returns the log without some segments. */
@@ -80,7 +115,8 @@ record DeletedLog(ListedPartition partition, List<Lineage.Slice> slices, long en
                 slices.stream()
                         .filter(slice -> !segments.contains(slice.segment()))
                         .toList(),
-                end);
+                end,
+                abandoned);
     }
 
     /** Opens a reader for the committed records between offset {@code from} and {@link #end}. */
@@ -91,5 +127,10 @@ record DeletedLog(ListedPartition partition, List<Lineage.Slice> slices, long en
 
     int number() {
         return partition.key().partition();
+    }
+
+    /** Returns the partition's name, such as "orders-0". */
+    String name() {
+        return partition.topicName() + "-" + number();
     }
 }

@@ -1,5 +1,7 @@
 package dev.shelfmark.tool.restore.topic;
 
+import com.google.common.collect.Maps;
+import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.audit.CatalogueReader;
@@ -7,6 +9,7 @@ import dev.shelfmark.tool.audit.InspectCommand;
 import dev.shelfmark.tool.storage.bucket.AivenSettings;
 import dev.shelfmark.tool.storage.bucket.S3Bucket;
 import dev.shelfmark.tool.storage.bucket.SegmentLayout;
+import dev.shelfmark.tool.storage.reader.OffsetRange;
 import dev.shelfmark.tool.storage.reader.PluginOptions;
 import dev.shelfmark.tool.storage.reader.RemoteStorage;
 import dev.shelfmark.tool.storage.reader.TopicRows;
@@ -24,6 +27,7 @@ import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.KafkaClients;
 import dev.shelfmark.tool.support.kafka.KafkaConnection;
+import dev.shelfmark.tool.support.kafka.LogRange;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -62,31 +66,19 @@ public final class RestoreTopicCommand extends InspectCommand {
 
     private static final int UNDELETERS = 32;
 
-    private static final List<Column<PartitionPlan>> COLUMNS = List.of(
-            Column.of("topic", plan -> plan.log().partition().topicName()),
-            Column.of(
-                    "topicId", plan -> TextualId.of(plan.log().partition().key().topicId()), Form.WIDE),
-            Column.of("partition", plan -> plan.log().number()),
-            Column.titled("startOffset", "FROM", plan -> plan.log().offsets().start()),
-            Column.titled("endOffset", "TO", plan -> plan.log().offsets().end() - 1),
-            Column.of("segments", plan -> plan.log().deleted().size(), Form.COUNT),
-            Column.of("bytes", plan -> plan.log().bytes(), Form.BYTES),
-            Column.of("toUndelete", plan -> plan.missing().size(), Form.COUNT),
-            Column.of("offsetsInGaps", plan -> plan.log().offsetsInGaps(), Form.COUNT));
-
     @Option(
             names = "--to",
             paramLabel = "TOPIC",
             required = true,
-            description = "The topic to copy the records into. Create it first, and make sure that nothing"
-                    + " else writes to it.")
+            description = "The topic to copy the records into. Create it first, with as many partitions as the"
+                    + " old topic, and make sure that nothing else writes to it.")
     private String to = "";
 
     @Option(
             names = "--deleted-since",
             paramLabel = "TIME",
-            description = "Leave out segments that were deleted before this time, such as 2026-05-03T10:00:00Z, or 2h"
-                    + " for two hours ago.")
+            description = "Leave out segments that were deleted before this time, such as 2026-05-03T10:00:00Z. Give"
+                    + " the same time in every run, and avoid an age such as 2h, which means a later time in each.")
     private Instant deletedSince = Instant.EPOCH;
 
     @Option(
@@ -136,7 +128,7 @@ public final class RestoreTopicCommand extends InspectCommand {
                     "the copy could miss records whose objects still exist. Run 'shelfmark repair' first, or"
                             + " add --skip-missing to copy only the segments that have a row");
         }
-        output.require(COLUMNS);
+        output.require(columns());
         SegmentLayout names = SegmentLayout.named(
                 layout != null ? layout : setting(CommandKeys.BUCKET_LAYOUT).orElse("aiven"));
         Optional<ResultFile> objects = Optional.ofNullable(objectsFile).map(file -> new ResultFile("--objects", file));
@@ -146,7 +138,7 @@ public final class RestoreTopicCommand extends InspectCommand {
                 undelete(missingKeys(probe(logs, storage), names));
             }
             List<PartitionPlan> plans = probe(logs, storage);
-            output.print(COLUMNS, plans, out());
+            output.print(columns(), plans, out());
             out().flush();
             List<String> missing = missingKeys(plans, names);
             objects.ifPresent(file -> write(missing, file));
@@ -157,9 +149,44 @@ public final class RestoreTopicCommand extends InspectCommand {
                 return;
             }
             requireComplete(plans, missing);
+            plans.forEach(this::warnOfGaps);
             try (KafkaClients kafka = new KafkaClients(connection, progress())) {
                 restore(plans, new TargetTopic(kafka, to, storage, () -> showProgress(storage)));
             }
+        }
+    }
+
+    private List<Column<PartitionPlan>> columns() {
+        return List.of(
+                Column.of("topic", plan -> plan.log().partition().topicName()),
+                Column.of(
+                        "topicId",
+                        plan -> TextualId.of(plan.log().partition().key().topicId()),
+                        Form.WIDE),
+                Column.of("partition", plan -> plan.log().number()),
+                Column.titled(
+                        "startOffset", "FROM", plan -> plan.log().offsets().start()),
+                Column.titled("endOffset", "TO", plan -> plan.log().offsets().end() - 1),
+                Column.of("segments", plan -> plan.log().deleted().size(), Form.COUNT),
+                Column.of("bytes", plan -> plan.log().bytes(), Form.BYTES),
+                Column.of("toUndelete", plan -> plan.missing().size(), Form.COUNT),
+                Column.of(
+                        "offsetsInGaps",
+                        plan -> gaps(plan).stream().mapToLong(OffsetRange::size).sum(),
+                        Form.COUNT));
+    }
+
+    /** Returns the offsets that the copy would lack. Missing objects count only once the operator has given them up. */
+    private List<OffsetRange> gaps(PartitionPlan plan) {
+        DeletedLog copied = skipMissing ? plan.available() : plan.log();
+        return copied.gapsIn(plan.log().offsets());
+    }
+
+    private void warnOfGaps(PartitionPlan plan) {
+        for (OffsetRange offsets : gaps(plan)) {
+            progress()
+                    .warning("offsets " + offsets + " of " + plan.log().name()
+                            + " are left out, because their objects or rows are missing");
         }
     }
 
@@ -178,25 +205,45 @@ public final class RestoreTopicCommand extends InspectCommand {
             Map<UUID, List<ListedPartition>> topics = catalogue.partitions(ofCluster, List.of()).stream()
                     .collect(Collectors.groupingBy(partition -> partition.key().topicId()));
             for (List<ListedPartition> partitions : topics.values()) {
-                Map<Integer, Long> logStarts = TopicRows.logStarts(cluster, partitions);
-                for (ListedPartition partition : partitions) {
+                Map<ListedPartition, List<SegmentRecord>> rows = Maps.toMap(partitions, partition -> {
                     context().requireRunning();
-                    long end = logStarts.getOrDefault(partition.key().partition(), Long.MAX_VALUE);
-                    logs.add(DeletedLog.read(catalogue.listing(), partition, end, deletedSince));
-                }
+                    return DeletedLog.readRows(catalogue.listing(), partition, deletedSince);
+                });
+                Map<Integer, LogRange> served = TopicRows.logRanges(cluster, partitions);
+                rows.forEach((partition, itsRows) -> logs.add(DeletedLog.of(
+                        partition, itsRows, served.get(partition.key().partition()))));
             }
         }
         if (catalogue.unreadableRows() > 0) {
             throw CommandException.refused(
                     "the topic may have partitions whose rows cannot be read; run 'shelfmark check'");
         }
+        logs.stream().filter(log -> !log.abandoned().isEmpty()).forEach(this::warnOfAbandonedSegments);
         logs.removeIf(log -> log.deleted().isEmpty());
         if (logs.isEmpty()) {
-            throw CommandException.refused("the catalogue has no deleted segments of " + filter()
-                    + ". Their rows are only kept for deleted.segments.retention.ms");
+            throw CommandException.refused(filter() + " has no deleted segments that the command can copy. It copies"
+                    + " only the offsets below the log start offset, and the catalogue keeps their rows only for"
+                    + " deleted.segments.retention.ms");
         }
         TopicRows.requireOneTopic(logs.stream().map(DeletedLog::partition).toList());
         return logs;
+    }
+
+    private void warnOfAbandonedSegments(DeletedLog log) {
+        List<SegmentRecord> rows = log.abandoned();
+        long first = rows.stream().mapToLong(SegmentRecord::startOffset).min().orElseThrow();
+        long last = rows.stream().mapToLong(SegmentRecord::endOffset).max().orElseThrow();
+        int epoch = rows.stream()
+                .mapToInt(row -> row.leaderEpochs().lastEpoch())
+                .max()
+                .orElseThrow();
+        progress()
+                .warning("records in " + Formats.count(rows.size(), "segment") + " of " + log.name() + " (topic id "
+                        + TextualId.of(log.partition().key().topicId()) + ", offsets " + first + " to " + last
+                        + ", up to leader epoch " + epoch
+                        + ") are left out, because the log has lost them, for example to an"
+                        + " empty replica or in an unclean election. To read them, see"
+                        + " docs/guides/restore-topic.md#a-partition-has-started-again");
     }
 
     private List<PartitionPlan> probe(List<DeletedLog> logs, RemoteStorage storage) {
@@ -248,7 +295,7 @@ public final class RestoreTopicCommand extends InspectCommand {
                             + " (docs/guides/restore-topic.md). If some are gone for good, add --skip-missing"
                             + " to copy the rest");
         }
-        if (!skipMissing && plans.stream().anyMatch(plan -> plan.log().offsetsInGaps() > 0)) {
+        if (!skipMissing && plans.stream().anyMatch(plan -> !gaps(plan).isEmpty())) {
             throw CommandException.refused(
                     "some of the offsets are not in any known segment; add --skip-missing to copy the rest");
         }

@@ -44,6 +44,14 @@ final class TargetRules {
                             .max()
                             .orElseThrow());
         }
+
+        /**
+         * Says how many partitions the topic needs. With any other number than the old one, producers would send a key
+         * to another partition than before. We only know a lower bound, because not every partition has deleted records.
+         */
+        String describePartitions() {
+            return "as many partitions as the old topic had, which is at least " + partitions;
+        }
     }
 
     private TargetRules() {}
@@ -54,7 +62,7 @@ final class TargetRules {
         long keepMs = needs.age().plus(MARGIN).toMillis();
         String old = "records that are " + Formats.duration(needs.age().toMillis()) + " old";
         if (partitions < needs.partitions()) {
-            objections.add("it needs at least " + Formats.count(needs.partitions(), "partition"));
+            objections.add("it needs " + needs.describePartitions());
         }
         if (topic.retentionMs() >= 0 && topic.retentionMs() < keepMs) {
             objections.add("its retention.ms would delete " + old + " within a day: set it to -1");

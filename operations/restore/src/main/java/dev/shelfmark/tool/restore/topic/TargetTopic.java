@@ -4,7 +4,6 @@ import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.tool.storage.reader.OffsetRange;
 import dev.shelfmark.tool.storage.reader.PartitionReader;
 import dev.shelfmark.tool.storage.reader.RemoteStorage;
-import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.KafkaClients;
 import dev.shelfmark.tool.support.kafka.LogRange;
@@ -74,8 +73,8 @@ final class TargetTopic {
     Map<Integer, Position> inspect(TargetRules.Needs needs, List<DeletedLog> logs) {
         TopicDescription topic = kafka.describe(List.of(name)).stream()
                 .findFirst()
-                .orElseThrow(() -> CommandException.refused("there is no topic " + name + "; create it with at least "
-                        + Formats.count(needs.partitions(), "partition") + " and retention.ms=-1"));
+                .orElseThrow(() -> CommandException.refused("there is no topic " + name
+                        + "; create it with retention.ms=-1 and " + needs.describePartitions()));
         List<String> objections = TargetRules.objections(
                 kafka.settings(List.of(name)).apply(name), topic.partitions().size(), needs);
         if (!objections.isEmpty()) {

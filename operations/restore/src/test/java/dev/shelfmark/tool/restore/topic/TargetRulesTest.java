@@ -58,7 +58,8 @@ final class TargetRulesTest {
                 new ListedPartition(
                         new PartitionKey("c", UUID.randomUUID(), 0), "orders", 1, 0, PartitionDeletion.NONE),
                 List.of(new Lineage.Slice(segment, new OffsetRange(0, 9))),
-                9);
+                9,
+                List.of());
         TargetRules.Needs needs = TargetRules.Needs.of(List.of(new PartitionPlan(log, Set.of(), nanos)), now);
         String key = "message.timestamp.after.max.ms";
 
@@ -72,6 +73,7 @@ final class TargetRulesTest {
 
     @Test
     void needsEveryPartition() {
-        assertThat(objections(2, "retention.ms", "-1")).containsExactly("it needs at least 3 partitions");
+        assertThat(objections(2, "retention.ms", "-1"))
+                .containsExactly("it needs as many partitions as the old topic had, which is at least 3");
     }
 }

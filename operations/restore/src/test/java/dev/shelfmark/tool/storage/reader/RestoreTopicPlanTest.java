@@ -79,6 +79,85 @@ final class RestoreTopicPlanTest {
     }
 
     @Test
+    void aHiddenTopicIsNotTakenForADeletedOne() throws IOException {
+        deleted(Duration.ofHours(1));
+        orders.write(1).upload();
+        orders.shell.topic(orders.rows.key().topicId(), "orders", -1);
+        orders.shell.logStart("orders", 0, 2, 0);
+        orders.shell.brokers.hidden.add("orders");
+
+        assertThat(plan("").exits(1).err()).contains("Grant the login Describe on the literal name orders");
+        assertThat(objects).doesNotExist();
+
+        orders.shell.brokers.hidden.clear();
+        assertThat(plan("").exits(0).out().lines()).contains("0,1,1,0");
+    }
+
+    @Test
+    void namesTheSegmentsOfAPartitionThatHasStartedAgain() throws IOException {
+        deleted(Duration.ofHours(1));
+        deleted(Duration.ofHours(1));
+        orders.shell.topic(orders.rows.key().topicId(), "orders", -1);
+        orders.shell.logStart("orders", 0, 0, 1);
+        String[] warning = {"2 segments of orders-0", "offsets 0 to 3", "leader epoch 0", "#a-partition-has-started"};
+
+        assertThat(plan("").exits(1).err()).contains(warning).contains("no deleted segments that the command can copy");
+
+        orders.elect(0, 0);
+        deleted(Duration.ofMinutes(1));
+        orders.shell.brokers.topics.clear();
+        Shell.Result afterTheTopicsDeletion = plan("").exits(0);
+
+        assertThat(afterTheTopicsDeletion.out().lines()).contains("0,1,1,0");
+        assertThat(afterTheTopicsDeletion.err()).contains(warning);
+    }
+
+    /** Kafka deletes the segments of a topic whose tiering is turned off, even if their records are still on disk. */
+    @Test
+    void secondCopiesAndRecordsThatAreStillServedAreNotLost() throws IOException {
+        deleted(Duration.ofHours(1));
+        orders.elect(2, 0);
+        deleted(Duration.ofHours(1));
+        deleted(Duration.ofHours(1));
+        orders.shell.topic(orders.rows.key().topicId(), "orders", -1);
+        orders.shell.logStart("orders", 0, 4, 1);
+
+        assertThat(plan("").exits(0).err().lines()).singleElement().asString().contains("undelete the 6 objects");
+    }
+
+    @Test
+    void retentionWhileTheCommandRunsLosesNothing() throws IOException {
+        deleted(Duration.ofHours(1));
+        SegmentRecord expiring = orders.write(1).upload();
+        orders.shell.topic(orders.rows.key().topicId(), "orders", -1);
+        orders.shell.logStart("orders", 0, 2, -1);
+        // The segment expires just after the leader has answered, so the answer still has the old log start.
+        orders.shell.brokers.onLogRanges = () -> orders.rows.put(expiring.toBuilder()
+                .state(SegmentState.DELETE_SEGMENT_FINISHED)
+                .finishedVersion(2)
+                .build());
+
+        assertThat(plan("").exits(0).err().lines()).singleElement().asString().contains("undelete the 3 objects");
+    }
+
+    @Test
+    void namesTheOffsetsThatItSkips() throws IOException {
+        deleted(Duration.ofHours(1));
+        orders.write(1).upload();
+        deleted(Duration.ofHours(1));
+        orders.write(1).upload(row -> row.state(SegmentState.DELETE_SEGMENT_FINISHED));
+        orders.write(1).upload();
+        // An invalid setting ends the command after its plan, before it needs real brokers.
+        Path client = Files.writeString(objects.resolveSibling("client.properties"), "request.timeout.ms=never");
+
+        Shell.Result result = plan(" --skip-missing --command-config " + client).exits(2);
+
+        assertThat(result.out().lines()).contains("0,9,2,6");
+        assertThat(result.err())
+                .contains("offsets 0 to 1 of orders-0 are left out", "offsets 4 to 7 of orders-0 are left out");
+    }
+
+    @Test
     void onlyTheMissingObjectsAreUndeletedOnS3() throws IOException {
         deleted(Duration.ofHours(1));
         assertThat(plan("").exits(0).err()).contains("next: undelete the 3 objects");

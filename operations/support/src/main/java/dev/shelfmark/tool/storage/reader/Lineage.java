@@ -140,7 +140,7 @@ public final class Lineage {
      * Whether a segment's last record belongs to the log. Segments for which this is false are only used as a last
      * resort, because Kafka would continue reading into their stale records.
      */
-    private boolean endsInLog(SegmentRecord segment) {
+    public boolean endsInLog(SegmentRecord segment) {
         int epoch = segment.leaderEpochs().lastEpoch();
         var next = epochs.higherEntry(epoch);
         return epochs.containsKey(epoch) && (next == null || segment.endOffset() < next.getValue());

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.storage.reader;
 
+import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.NativeCodecs;
@@ -52,6 +53,9 @@ public final class PartitionReader implements AutoCloseable {
 
     private boolean ended;
 
+    /** Whether the reader has ended because no slice was left, rather than at the end of the selection. */
+    private boolean passedLastSlice;
+
     /**
      * Prepares to read, without fetching anything yet.
      *
@@ -103,9 +107,32 @@ public final class PartitionReader implements AutoCloseable {
         }
     }
 
-    /** Returns the gaps found so far, that is, the selected offsets that are not in any segment. */
+    /** Returns the gaps found so far, that is, the selected offsets that lie between two segments. */
     public List<OffsetRange> gaps() {
         return gaps;
+    }
+
+    /**
+     * Returns the selected offsets that are missing before the first segment, or between the last segment and the local
+     * log. Call this after the last record.
+     */
+    public List<OffsetRange> gapsAtEnds(long logStart, long localStart) {
+        List<OffsetRange> missing = new ArrayList<>();
+        long tieredEnd = logStart;
+        if (!slices.isEmpty()) {
+            SegmentRecord first = slices.get(0).segment();
+            if (first.maxTimestampMs() >= selection.sinceMs()) {
+                missing.add(new OffsetRange(logStart, first.startOffset()));
+            }
+            tieredEnd =
+                    Math.max(logStart, slices.get(slices.size() - 1).offsets().end());
+        }
+        if (passedLastSlice) {
+            missing.add(new OffsetRange(tieredEnd, localStart));
+        }
+        return missing.stream()
+                .flatMap(range -> range.intersection(selection.offsets()).stream())
+                .toList();
     }
 
     /**
@@ -140,6 +167,7 @@ public final class PartitionReader implements AutoCloseable {
         closeSegment();
         if (slice + 1 == slices.size()) {
             ended = true;
+            passedLastSlice = true;
             return;
         }
         slice++;

@@ -10,9 +10,12 @@ import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.LogRange;
+import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -70,19 +73,29 @@ public final class TopicRows {
     }
 
     /**
-     * Returns a topic's log start offsets by partition number, or an empty map if the brokers do not have the topic.
+     * Returns where a topic's logs begin and end, by partition number, or an empty map if the topic has been deleted.
+     *
+     * @throws CommandException if this login cannot tell whether the topic exists
      */
-    public static Map<Integer, Long> logStarts(Brokers brokers, List<ListedPartition> partitions) {
-        ListedPartition any = partitions.get(0);
-        Uuid id = KafkaMapping.uuid(any.key().topicId());
-        Map<Integer, Long> starts = new HashMap<>();
-        if (brokers.topics().containsKey(id)) {
-            Set<TopicPartition> names = partitions.stream()
-                    .map(partition ->
-                            new TopicPartition(any.topicName(), partition.key().partition()))
-                    .collect(Collectors.toSet());
-            brokers.logRanges(names).forEach((name, range) -> starts.put(name.partition(), range.start()));
+    public static Map<Integer, LogRange> logRanges(Brokers brokers, List<ListedPartition> partitions) {
+        String topic = partitions.get(0).topicName();
+        Uuid id = KafkaMapping.uuid(partitions.get(0).key().topicId());
+        Presence presence = Objects.requireNonNull(
+                        brokers.topicStatuses(Map.of(id, topic)).get(id))
+                .presence();
+        if (presence == Presence.HIDDEN) {
+            // The brokers have refused this name, so a grant on it shuts nobody out.
+            throw CommandException.refused("cannot tell whether " + topic + " still exists, because this login may"
+                    + " not describe it. Grant the login Describe on the literal name " + topic
+                    + ", even if the topic has been deleted, or use another login");
         }
-        return starts;
+        Map<Integer, LogRange> ranges = new HashMap<>();
+        if (presence == Presence.PRESENT) {
+            Set<TopicPartition> names = partitions.stream()
+                    .map(partition -> new TopicPartition(topic, partition.key().partition()))
+                    .collect(Collectors.toSet());
+            brokers.logRanges(names).forEach((name, range) -> ranges.put(name.partition(), range));
+        }
+        return ranges;
     }
 }

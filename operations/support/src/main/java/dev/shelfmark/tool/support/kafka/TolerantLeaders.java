@@ -38,6 +38,11 @@ public final class TolerantLeaders implements Leaders {
         return Maps.transformValues(ask(partitions, OffsetKind.START), OffsetAnswer::offset);
     }
 
+    /** Returns the first offset on the disk of each partition's leader, or -1 if it is unknown. */
+    public Map<TopicPartition, Long> localStarts(Set<TopicPartition> partitions) {
+        return Maps.transformValues(ask(partitions, OffsetKind.LOCAL_START), OffsetAnswer::offset);
+    }
+
     /** A partition gets {@link LogRange#UNKNOWN} if any of its offsets has been missing, or if it no longer exists. */
     @Override
     public Map<TopicPartition, LogRange> logRanges(Set<TopicPartition> partitions) {
