@@ -1,4 +1,4 @@
-# The service account of the command's pods. It can only read Strimzi's resources, for the option --strimzi.
+# The service account of the Jobs and of shell.yaml. It can only read Strimzi's resources, for the option --strimzi.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

@@ -14,7 +14,7 @@ spec:
     metadata:
       labels: {app.kubernetes.io/name: shelfmark-check}
     spec:
-      serviceAccountName: shelfmark
+      serviceAccountName: shelfmark-check
       automountServiceAccountToken: false
       securityContext:
         runAsNonRoot: true
@@ -59,3 +59,9 @@ spec:
         - {name: kafka-ca, secret: {secretName: my-cluster-cluster-ca-cert, optional: true}}
         - {name: kafka-user, secret: {secretName: shelfmark, optional: true}}
         - {name: tmp, emptyDir: {}}
+---
+# The monitor only reads, so it must not get the cloud role that you give to the Jobs' service account.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: shelfmark-check

@@ -51,6 +51,13 @@ final class AccessPoliciesTest {
         assertThat(policy.indexOf("dynamodb:PutItem")).isEqualTo(policy.lastIndexOf("dynamodb:PutItem"));
     }
 
+    /** AWS's reference does not list the key {@code EnclosingOperation} for this action, which cannot write anyway. */
+    @Test
+    void theOwnerMayCheckAnItemWithoutACondition() {
+        assertThat(AccessPolicy.OWNER.json(TABLE))
+                .containsPattern("\"dynamodb:ConditionCheckItem\".*\n *\"Resource\": \\[[^]]*]\n *}");
+    }
+
     @Test
     void onlyTheOwnerWritesTheRepairLock() {
         assertThat(AccessPolicy.BROKER.json(TABLE))

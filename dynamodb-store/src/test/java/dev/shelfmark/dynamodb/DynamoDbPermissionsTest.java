@@ -209,10 +209,14 @@ final class DynamoDbPermissionsTest {
                         notOffered.toArray(String[]::new)));
     }
 
-    /** The operations that a policy allows. Its statement with a condition stands for transactions. */
+    /**
+     * The operations that a policy allows. Its statement with a condition stands for transactions, and so does {@code
+     * ConditionCheckItem}, which is no operation of its own.
+     */
     private static Set<String> allowed(AccessPolicy policy) {
         String json = policy.json("table")
-                .replaceAll("\"Action\".*\n.*\n.*EnclosingOperation.*", "dynamodb:TransactWriteItems");
+                .replaceAll("\"Action\".*\n.*\n.*EnclosingOperation.*", "dynamodb:TransactWriteItems")
+                .replace("ConditionCheckItem", "TransactWriteItems");
         return Pattern.compile("dynamodb:(\\w+)")
                 .matcher(json)
                 .results()

@@ -13,11 +13,15 @@ public enum AccessPolicy {
     BROKER("", "PutItem UpdateItem", ItemKeys.WRITTEN_BY_BROKERS),
     /** A read-only user. */
     AUDITOR("DescribeTimeToLive", "", List.of()),
-    /** The operator who runs the {@code shelfmark} command to create the table, register clusters or import. */
+    /**
+     * The operator who runs the {@code shelfmark} command to create the table, register clusters or import. {@code
+     * ConditionCheckItem} cannot write, and has no condition because AWS's authorization reference does not list the key
+     * {@code EnclosingOperation} for that action.
+     */
     OWNER(
-            "BatchWriteItem CreateTable UpdateTable DescribeTimeToLive UpdateTimeToLive"
+            "BatchWriteItem ConditionCheckItem CreateTable UpdateTable DescribeTimeToLive UpdateTimeToLive"
                     + " DescribeContinuousBackups UpdateContinuousBackups",
-            "PutItem UpdateItem ConditionCheckItem DeleteItem",
+            "PutItem UpdateItem DeleteItem",
             List.of());
 
     private static final String IN_TRANSACTIONS =

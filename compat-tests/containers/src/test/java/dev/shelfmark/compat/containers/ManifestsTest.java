@@ -131,13 +131,51 @@ class ManifestsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"import, FILE...", "import missing.yaml, missing.yaml", "cutover now, run-job cutover"})
+    @CsvSource({
+        "import, FILE...",
+        "import --absent 1, FILE...",
+        "import missing.yaml, missing.yaml",
+        "cutover now, run-job cutover",
+        "cutover \"--absent=1]|&\", --absent=1]|&"
+    })
     void aWrongCallStartsNoJob(String arguments, String message) throws IOException {
         JsonNode jobs = kubernetes.get("jobs").get("items");
 
         assertFails("./run-job " + arguments, 2, message);
 
         assertThat(kubernetes.get("jobs").get("items")).hasSameSizeAs(jobs);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "import add-to-kafka.yaml user.yaml, --skip-record 3:17 --accept-missing-offsets 515",
+        "cutover, '--absent 1,2'",
+        "rollback, --absent=3"
+    })
+    void runJobPassesFurtherOptionsOn(String step, String options) throws IOException {
+        Run script = new Run(kubernetes.start("./run-job " + step + " " + options));
+        JsonNode pod = kubernetes.awaitPendingPod(script.process());
+        kubernetes.run("kubectl delete jobs --all; kubectl delete pods -l job-name");
+        script.await();
+
+        assertThat(pod.at("/spec/containers/0/args"))
+                .extracting(JsonNode::textValue)
+                .contains("--strimzi")
+                .endsWith(options.split(" ", -1));
+    }
+
+    /** On EKS, the service account decides which IAM role a pod gets, and that of the Jobs has the owner's. */
+    @Test
+    void theMonitorHasAServiceAccountOfItsOwn() throws IOException {
+        String account =
+                release.manifest("check.yaml").findValue("serviceAccountName").asText();
+
+        assertThat(account)
+                .isNotEqualTo(release.manifest("job.yaml")
+                        .findValue("serviceAccountName")
+                        .asText());
+        assertThat(kubernetes.run("kubectl apply -f check.yaml --dry-run=server"))
+                .contains("serviceaccount/" + account + " ");
     }
 
     @Test
