@@ -65,6 +65,8 @@ class UpgradeSchemaCommandTest {
 
         heartbeat(2, "0.9.0", Duration.ZERO);
         heartbeat(3, "0.70.0", Duration.ZERO);
+        heartbeat(4, "0.9.10", Duration.ZERO);
+        heartbeat(5, "0.10.0", Duration.ZERO);
         shell.runConfigured("state").exits(0);
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
+import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.kafka.BrokerStandIn;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.OffsetKind;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -132,6 +134,29 @@ final class BackupSettingsCommandTest {
         backUp().exits(0);
 
         assertThat(order).containsSubsequence(ApiKeys.LIST_GROUPS, ApiKeys.DESCRIBE_CONFIGS);
+    }
+
+    @Test
+    void aLogThatStartsAtZeroHasAKnownStart() {
+        shell.brokers.logRanges.put(ORDERS, new LogRange(0, 0, 200));
+        assertThat(backUp().exits(0).warnings()).isEmpty();
+        assertThat(logIn(file)).isEqualTo(new SettingsBackup.Log(0, 200));
+
+        shell.brokers.unanswered.put(ORDERS, OffsetKind.END);
+        backUp().exits(0);
+        assertThat(logIn(file)).isEqualTo(SettingsBackup.Log.withoutEnd(0));
+    }
+
+    @Test
+    void aFailedLookupOfTheGroupsLeadersLeavesTheGoodBackupAlone() throws IOException {
+        backUp().exits(0);
+        byte[] good = Files.readAllBytes(file);
+        broker.topicErrors.put(GROUPS, Errors.UNKNOWN_SERVER_ERROR);
+
+        Result result = backUp();
+
+        assertThat(file).hasBinaryContent(good);
+        assertThat(result.exits(ExitCode.KAFKA.code()).err()).contains("describe the topic " + GROUPS);
     }
 
     @Test

@@ -70,6 +70,12 @@ public final class BrokerStandIn implements AutoCloseable {
 
     public final Set<String> shareGroups = ConcurrentHashMap.newKeySet();
 
+    /** The error with which the broker answers a lookup of a topic. */
+    public final Map<String, Errors> topicErrors = new ConcurrentHashMap<>();
+
+    /** The error that comes with each partition of a topic that has a leader. Only a lookup of leaders heeds it. */
+    public final Map<String, Errors> partitionErrors = new ConcurrentHashMap<>();
+
     public final Multiset<ApiKeys> requests = ConcurrentHashMultiset.create();
 
     /** The time limit of each request for offsets. */
@@ -170,11 +176,13 @@ public final class BrokerStandIn implements AutoCloseable {
         if (ofTopic == null) {
             return topic.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
         }
+        topic.setErrorCode(topicErrors.getOrDefault(name, Errors.NONE).code());
+        Errors ifLed = partitionErrors.getOrDefault(name, Errors.NONE);
         for (int leader : ofTopic) {
             topic.partitions()
                     .add(new MetadataResponsePartition()
                             .setPartitionIndex(topic.partitions().size())
-                            .setErrorCode((leader == NO_LEADER ? Errors.LEADER_NOT_AVAILABLE : Errors.NONE).code())
+                            .setErrorCode((leader == NO_LEADER ? Errors.LEADER_NOT_AVAILABLE : ifLed).code())
                             .setLeaderId(leader)
                             .setReplicaNodes(List.of(1)));
         }

@@ -17,6 +17,7 @@ import java.util.Properties;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -117,6 +118,16 @@ final class MissingLeadersTest {
 
         try (Brokers brokers = connect(LONG_MS)) {
             assertThat(brokers.logRanges(Set.of(FIRST, SECOND))).isEmpty();
+        }
+    }
+
+    /** The leadership can move to such a broker after we have seen a leader. */
+    @Test
+    void aLeaderThatLacksOurListenerIsNotTakenForADeletedTopic() {
+        broker.partitionErrors.put("orders", Errors.LISTENER_NOT_FOUND);
+
+        try (Brokers brokers = connect(LONG_MS)) {
+            assertFails(() -> brokers.logRanges(Set.of(FIRST)), "list the offsets of orders-0");
         }
     }
 
