@@ -98,7 +98,7 @@ record JdbcAdministration(
             settings.put(JdbcStoreConfig.SCHEMA, config.schema().name());
         }
         settings.put(JdbcStoreConfig.USER, BrokerLogin.find(database).user());
-        settings.put(JdbcStoreConfig.PASSWORD_FILE, "/etc/kafka/shelfmark.password");
+        settings.put(JdbcStoreConfig.PASSWORD_FILE, "/etc/shelfmark/broker.password");
         return settings;
     }
 

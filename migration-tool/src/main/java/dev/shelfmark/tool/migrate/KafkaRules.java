@@ -24,6 +24,9 @@ import org.apache.kafka.common.acl.AclOperation;
  * without a leader, and brokers that are down.
  */
 final class KafkaRules {
+    /** Follows all advice to protect records with a topic's settings. */
+    static final String MANAGED_TOPICS = "If a tool manages the topic, change its settings there, for example in"
+            + " Strimzi's KafkaTopic, or the tool will undo the change";
 
     private static final String TOPIC = "the topic " + MetadataTopic.NAME;
 
@@ -226,7 +229,8 @@ final class KafkaRules {
      */
     static Optional<Obstacle> retention(TopicInfo settings) {
         return MetadataTopic.whyRecordsExpire(settings)
-                .map(why -> Obstacle.error(Kind.TOPIC_RETENTION, why, MetadataTopic.RETENTION_ADVICE));
+                .map(why -> Obstacle.error(
+                        Kind.TOPIC_RETENTION, why, MetadataTopic.RETENTION_ADVICE + ". " + MANAGED_TOPICS));
     }
 
     /** Returns an obstacle if the metadata topic would reject the batches that a cutover or a rollback writes. */

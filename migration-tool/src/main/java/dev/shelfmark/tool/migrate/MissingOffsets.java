@@ -173,6 +173,8 @@ final class MissingOffsets {
                 .filter(topic -> missing.logsOf(topic).stream().anyMatch(log -> expiresLocally(log.topic())))
                 .toList();
         if (!expiring.isEmpty()) {
+            run.progress.warning("the records are safe only while the next command's settings stay in force. "
+                    + KafkaRules.MANAGED_TOPICS);
             printCommands(run, expiring, "local.retention.ms=-2,local.retention.bytes=-2");
             return "First keep the records on disk with the kafka-configs.sh command above, " + RUN_AGAIN;
         }
@@ -183,6 +185,8 @@ final class MissingOffsets {
         if (!whollyOnDisk.isEmpty()) {
             run.progress.warning("the next command deletes the topic's tiered segments, and any replica may become the"
                     + " leader. First make sure that every follower is in sync, and as large as its leader");
+            run.progress.warning("the disks will then hold the only copy, so local retention must stay suspended. "
+                    + KafkaRules.MANAGED_TOPICS);
             printCommands(run, whollyOnDisk, "remote.storage.enable=false,remote.log.delete.on.disable=true");
             return "The leaders have all records of " + Obstacles.some(whollyOnDisk) + " on disk, so turn tiering off"
                     + " with the kafka-configs.sh command above, " + RUN_AGAIN + ". When you turn tiering on after the"

@@ -117,7 +117,9 @@ final class UntidyHistoryTest extends TieredCluster {
         assertThat(orders.summary().highestOffsets()).containsEntry(2, 99L);
 
         assertThat(migrate(" --yes").exits(0).warnings())
-                .anyMatch(line -> line.contains(TOPIC) && line.contains("local.retention.bytes to -2"));
+                .anyMatch(line -> line.contains(TOPIC)
+                        && line.contains("local.retention.bytes to -2")
+                        && line.contains("KafkaTopic"));
         assertThat(orders.summary().highestOffsets()).isEmpty();
 
         shell.runConfigured("rollback --yes").exits(0);
@@ -203,15 +205,16 @@ final class UntidyHistoryTest extends TieredCluster {
 
         Result first = migrate(" --import-only").exits(1);
         assertThat(first.warnings())
-                .containsExactly("warning: offsets 0 to 99 of orders-7 are on the brokers' disks; a restart or a leader"
-                        + " change gives them up for good");
+                .hasSize(2)
+                .contains("warning: offsets 0 to 99 of orders-7 are on the brokers' disks; a restart or a leader"
+                        + " change gives them up for good")
+                .anyMatch(line -> line.contains("KafkaTopic"));
         assertThat(first.nextSteps()).singleElement().asString().endsWith("local.retention.bytes=-2");
 
         leaderHas(7, 0, 199, configure());
-        assertThat(migrate(" --import-only").exits(1).nextSteps())
-                .singleElement()
-                .asString()
-                .contains(OFF);
+        Result second = migrate(" --import-only").exits(1);
+        assertThat(second.nextSteps()).singleElement().asString().contains(OFF);
+        assertThat(second.warnings()).anyMatch(line -> line.contains("KafkaTopic") && line.contains("local retention"));
 
         delete(later);
         configure(OFF);

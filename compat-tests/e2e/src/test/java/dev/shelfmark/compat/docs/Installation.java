@@ -10,6 +10,7 @@ import dev.shelfmark.servers.PgBouncer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.condition.OS;
 /**
  * Runs the commands of the pages with PostgreSQL's own programs, as they are written but for addresses and paths. The
  * administrator may create roles and databases and is no superuser, as on a managed service. The umask is 027, and
- * the test's own user stands in for root and for Kafka's user.
+ * the test's own user stands in for root and for Kafka's user. The server has a certificate that signs itself.
  */
 final class Installation implements AutoCloseable {
 
@@ -29,6 +30,9 @@ final class Installation implements AutoCloseable {
     /** The password of the administrator, and of each role after {@link #choosePasswords}. */
     static final String PASSWORD = "installed";
 
+    /** The file with which PostgreSQL's programs verify the server, whichever file a page names. */
+    static final String CA = "ca.crt";
+
     private static final String PAGE = Pages.read(Pages.ROOT.resolve("docs/guides/install.md"));
     private static final Path ROLES =
             Pages.ROOT.resolve("jdbc-store/src/main/resources/dev/shelfmark/jdbc/schema/roles.sql");
@@ -37,6 +41,7 @@ final class Installation implements AutoCloseable {
     private final LocalPostgres server;
     private final Path directory;
     private int port;
+    private String sslMode = "verify-full";
 
     /** Starts a server from a directory of programs, and makes {@code directory} look like the unpacked command. */
     Installation(Path programs, Path directory) throws IOException {
@@ -52,6 +57,24 @@ final class Installation implements AutoCloseable {
         this.server = LocalPostgres.startTemporary(programs);
         this.port = server.port();
         server.execute("postgres", "create role admin login createrole createdb password '" + PASSWORD + "'");
+        turnOnTls();
+    }
+
+    private void turnOnTls() throws IOException {
+        server.stop();
+        Path certificate = server.data().resolve("server.crt");
+        createCertificate(server.data().resolve("server.key").toString(), certificate.toString());
+        Files.copy(certificate, directory.resolve(CA));
+        Files.writeString(server.data().resolve("postgresql.conf"), "ssl = on\n", StandardOpenOption.APPEND);
+        server.start();
+    }
+
+    /** Writes a new key, and a certificate for the server's address. */
+    void createCertificate(String keyFile, String certificateFile) throws IOException {
+        shell(
+                "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=%s -keyout '%s' -out '%s'"
+                        .formatted(server.host(), keyFile, certificateFile),
+                "");
     }
 
     /** Returns the blocks of shell commands and of SQL in a text. */
@@ -68,11 +91,12 @@ final class Installation implements AutoCloseable {
         return server;
     }
 
-    /** Starts a pooler, through which all further commands connect. */
+    /** Starts a pooler without TLS, through which all further commands connect. */
     PgBouncer startPooler(PgBouncer.Mode mode) {
         PgBouncer pooler = new PgBouncer(
                 server, mode, Map.of("admin", PASSWORD, "shelfmark_owner", PASSWORD, "shelfmark_broker", PASSWORD));
         port = pooler.port();
+        sslMode = "disable";
         return pooler;
     }
 
@@ -124,10 +148,12 @@ final class Installation implements AutoCloseable {
      */
     String shell(String commands, String typed) throws IOException {
         String address = server.host() + ":" + port;
-        String here = commands.replaceAll("db\\.example\\.com(:5432)?", address)
+        String here = commands.replace("PGHOST=db.example.com", "PGHOST=" + server.host())
+                .replaceAll("db\\.example\\.com(:5432)?", address)
                 .replace("new.example.com/kafka", address + "/moved")
-                .replace("/etc/shelfmark.password", "staged.password")
-                .replaceAll("sudo |-o kafka |/etc/kafka/", "")
+                .replace("verify-full", sslMode)
+                .replaceAll("(?i)(?<=sslrootcert=)[\\w/.-]+", CA)
+                .replaceAll("sudo (-u kafka )?|-o kafka ", "")
                 .replaceAll(" (?=/opt/|/usr/bin/|/etc/shelfmark/)", " ~/machine");
         // Without a terminal, psql reads a new password from its input.
         ProcessBuilder builder = new ProcessBuilder(

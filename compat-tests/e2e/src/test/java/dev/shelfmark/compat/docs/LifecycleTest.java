@@ -102,7 +102,7 @@ final class LifecycleTest {
         Files.writeString(
                 directory.resolve("new.properties"),
                 Files.readString(directory.resolve("owner.properties")).replace("/kafka", "/moved"));
-        Files.writeString(directory.resolve("shelfmark.password"), Installation.PASSWORD);
+        installation.shell(block(Pages.read(Pages.ROOT.resolve("docs/guides/install.md")), "3. ", 0), "");
         for (int id = 1; id <= 3; id++) {
             restart(id, "kafka");
         }
@@ -197,7 +197,7 @@ final class LifecycleTest {
                 "jdbc.user",
                 "shelfmark_broker",
                 "jdbc.password.file",
-                directory.resolve("shelfmark.password").toString()));
+                directory.resolve("machine/etc/shelfmark/broker.password").toString()));
     }
 
     /** Each broker adds a segment, and lists all that were ever added. */

@@ -120,7 +120,7 @@ class UpgradeTest {
         assertThat(broker.remoteLogSegmentMetadata(ORDERS, 3, 250)).contains(segment(ORDERS, 2, COPY_SEGMENT_FINISHED));
         assertThat(broker.nextSegmentWithTxnIndex(ORDERS, 3, 250)).contains(segment(ORDERS, 3, COPY_SEGMENT_FINISHED));
         assertThat(broker.highestOffsetForEpoch(ORDERS, 0)).contains(49L);
-        // A thread with an unknown name would be taken for Kafka's retention, which gets another list on purpose.
+        // A thread with an unknown name may be deleting the partition, so it would get the highest segment first.
         FutureTask<Iterator<RemoteLogSegmentMetadata>> list =
                 new FutureTask<>(() -> broker.listRemoteLogSegments(ORDERS));
         new Thread(list, "shelfmark-test").start();
