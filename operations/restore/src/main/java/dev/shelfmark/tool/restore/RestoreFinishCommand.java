@@ -142,7 +142,7 @@ public final class RestoreFinishCommand extends ToolCommand {
         }
         cluster.requireRestoredLogs();
         cluster.writeSavedRecords(this::report);
-        report("groups whose offsets were committed: " + cluster.commitAllOffsets());
+        report("groups whose offsets were committed: " + cluster.commitOffsets());
         cluster.abortOpenTransactions(this::report);
     }
 

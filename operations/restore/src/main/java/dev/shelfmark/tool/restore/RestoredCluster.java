@@ -22,7 +22,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -255,11 +254,7 @@ final class RestoredCluster {
      * Tiered records cannot be read while tiered storage is paused, so a consumer that connected too early will have
      * skipped them.
      */
-    int commitAllOffsets() {
-        return commitOffsets((present, saved) -> present.offset() == saved.offset());
-    }
-
-    private int commitOffsets(BiPredicate<OffsetAndMetadata, OffsetAndMetadata> keepPresent) {
+    int commitOffsets() {
         OffsetsTopic offsetsTopic = callWithRetries(
                 "describe " + OffsetsTopic.NAME, () -> CompletableFuture.completedFuture(OffsetsTopic.describe(kafka)));
         int changed = 0;
@@ -280,7 +275,8 @@ final class RestoredCluster {
             }
             offsets.entrySet().removeIf(saved -> {
                 OffsetAndMetadata committed = present.get(saved.getKey());
-                return committed != null && keepPresent.test(committed, saved.getValue());
+                return committed != null
+                        && committed.offset() == saved.getValue().offset();
             });
             if (!offsets.isEmpty()) {
                 callLeaders(

@@ -69,6 +69,6 @@ final class RestoredClusterTest {
 
     @Test
     void aGroupWaitsOnlyForThePartitionThatStoresIt() {
-        assertWaitsFor("__consumer_offsets-1", RestoredCluster::commitAllOffsets);
+        assertWaitsFor("__consumer_offsets-1", RestoredCluster::commitOffsets);
     }
 }
