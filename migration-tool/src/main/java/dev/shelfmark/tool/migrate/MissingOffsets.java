@@ -157,8 +157,8 @@ final class MissingOffsets {
         return Optional.of(Obstacle.error(
                 Obstacle.Kind.MISSING_OFFSETS,
                 describe(gaps),
-                advice.apply(missing) + ". To accept the loss of all records that are listed above, add"
-                        + " --accept-missing-offsets " + count(gaps)));
+                advice.apply(missing) + ". To accept the loss of all records that are listed above, first "
+                        + Coverage.GROUPS_FIRST + ". Then add --accept-missing-offsets " + count(gaps)));
     }
 
     /** Chooses the next step. Records on disk come first, because local retention does not wait. */

@@ -80,6 +80,7 @@ class MigrateImportTest extends MigratingCluster {
                         "the first 5 records of the topic were deleted",
                         "error: no segment is known for 104 tiered offsets: orders-0 (offsets 0 to 103). Do not restart",
                         "names no bucket")
+                .contains("auto.offset.reset=none")
                 .endsWith("add --accept-missing-offsets 104\n");
         migrate("--accept-missing-offsets", "103").exits(1);
         assertUntouched();
