@@ -77,6 +77,8 @@ final class DocumentedQueriesTest {
     private final class Log {
         private final PartitionKey key;
         private final String topic;
+        private int deletingBroker = 2;
+        private Instant now = Instant.now();
 
         Log(String cluster, String topic, String nameOfId) {
             this.key = new PartitionKey(cluster, newId(nameOfId), 7);
@@ -89,13 +91,13 @@ final class DocumentedQueriesTest {
                     .state(COPY_SEGMENT_STARTED)
                     .sizeInBytes(SIZE)
                     .brokerId(1)
-                    .eventTimestampMs(System.currentTimeMillis())
+                    .eventTimestampMs(now.toEpochMilli())
                     .build();
             List<MetadataEvent> events = new ArrayList<>(List.of(new MetadataEvent.AddSegment(segment)));
             for (SegmentState state : states) {
-                int broker = state == COPY_SEGMENT_FINISHED ? 1 : 2;
-                events.add(new MetadataEvent.UpdateSegment(
-                        segment.segmentId(), state, null, broker, System.currentTimeMillis()));
+                int broker = state == COPY_SEGMENT_FINISHED ? 1 : deletingBroker;
+                events.add(
+                        new MetadataEvent.UpdateSegment(segment.segmentId(), state, null, broker, now.toEpochMilli()));
             }
             new SegmentCatalogue(store, CatalogueSettings.defaults(), CatalogueListener.NONE, Runnable::run)
                     .writer()
@@ -134,6 +136,9 @@ final class DocumentedQueriesTest {
         Log deleted = new Log("a", "orders", "old");
         deleted.upload("deleted", 83_000, 4, expired);
         deleted.upload("left-behind", 84_000, 4, COPY_SEGMENT_FINISHED);
+        // A repair signs with a negative id, and deletes no objects.
+        deleted.deletingBroker = -1;
+        deleted.upload("retired", 84_000, 4, DELETE_SEGMENT_STARTED, DELETE_SEGMENT_FINISHED);
 
         Log namesake = new Log("b", "orders", "other");
         namesake.upload("deleted-copy", 83_000, 4, expired);
@@ -142,9 +147,12 @@ final class DocumentedQueriesTest {
 
         for (String cluster : List.of("a", "b")) {
             Log clicks = new Log(cluster, "clicks", "clicks");
-            for (int i = 0; i < 101; i++) {
+            for (int i = 0; i < 100; i++) {
                 clicks.upload("click", 1000L * i, 0, COPY_SEGMENT_FINISHED);
             }
+            // A recovery writes the row of an old upload today.
+            clicks.now = Instant.now().minus(Duration.ofDays(30));
+            clicks.upload("rebuilt", 100_000, 0, COPY_SEGMENT_FINISHED);
         }
     }
 
@@ -218,7 +226,11 @@ final class DocumentedQueriesTest {
     void theObjectsOfAnOffset() {
         assertThat(answerTo("Which objects", "cluster_id topic_id segment_id"))
                 .containsExactlyInAnyOrder(
-                        "a new first-copy", "a new second-copy", "a old left-behind", "b other other-84");
+                        "a new first-copy",
+                        "a new second-copy",
+                        "a old left-behind",
+                        "a old retired",
+                        "b other other-84");
     }
 
     @Test
@@ -240,11 +252,11 @@ final class DocumentedQueriesTest {
 
     /** The days are added up, because the test may run at midnight. */
     @Test
-    void uploadsIncludeThoseThatHaveExpiredButNotThoseThatFailed() {
+    void uploadsIncludeThoseThatHaveExpiredButNeitherFailedOnesNorRebuiltRows() {
         List<Map<String, String>> days = answerTo("How much was uploaded");
 
-        assertThat(sumByCluster(days, "segments")).isEqualTo(Map.of("a", 108L, "b", 104L));
-        assertThat(sumByCluster(days, "bytes")).isEqualTo(Map.of("a", 108L * SIZE, "b", 104L * SIZE));
+        assertThat(sumByCluster(days, "segments")).isEqualTo(Map.of("a", 107L, "b", 103L));
+        assertThat(sumByCluster(days, "bytes")).isEqualTo(Map.of("a", 107L * SIZE, "b", 103L * SIZE));
     }
 
     private static Map<String, Long> sumByCluster(List<Map<String, String>> rows, String column) {
@@ -267,7 +279,7 @@ final class DocumentedQueriesTest {
                         "Which broker deleted",
                         "cluster_id topic_id segment_id broker_id end_offset still_tiered_from"))
                 .containsExactlyInAnyOrder(
-                        "a new expired 2 81999 83000",
+                        "a new expired 2 81999 82000",
                         "a old deleted 2 83999 84000",
                         "b other deleted-copy 2 83999 83000");
     }
@@ -275,7 +287,7 @@ final class DocumentedQueriesTest {
     @Test
     void theHistoryOfEachNamesakeIsInOrder() {
         assertThat(answerTo("What happened to each segment", "cluster_id topic_id version segment_id to_state"))
-                .hasSize(17 + 6 + 8)
+                .hasSize(17 + 9 + 8)
                 .containsSequence(
                         "a old 1 deleted COPY_SEGMENT_STARTED",
                         "a old 2 deleted COPY_SEGMENT_FINISHED",
