@@ -257,7 +257,8 @@ public final class InitCommand extends ToolCommand {
                 throw CommandException.refused(notNew + cluster.objection()
                         + ". With an empty catalogue, brokers would permanently raise their log start offsets and"
                         + " delete segments within seconds. Import the metadata with 'shelfmark migrate', recover a"
-                        + " lost catalogue with 'shelfmark repair', or accept the loss with --accept-data-loss "
+                        + " lost catalogue with 'shelfmark repair', or move the consumer groups past the tiered"
+                        + " offsets and accept the loss with --accept-data-loss "
                         + cluster.id() + ". Nothing was changed");
             }
             out().println("cluster " + cluster.id() + " loses all of its tiered data; " + cluster.objection());

@@ -191,7 +191,8 @@ record PartitionExplainer(PartitionFacts partition, Instant now, Duration stalle
                 + ".";
         if (retentionMs >= 0 && UploadProgress.isInTheFuture(newestMs, now.plus(stalledAfter))) {
             String next = "That timestamp also prevents all later segments from expiring. If you no longer need"
-                    + " any record up to the segment's end, run kafka-delete-records.sh with offset "
+                    + " any record up to the segment's end, move the consumer groups past it, and then run"
+                    + " kafka-delete-records.sh with offset "
                     + (oldest.endOffset() + 1)
                     + ".";
             return note(Situation.REMOTE_FUTURE_TIMESTAMP, newestMs, text, next);

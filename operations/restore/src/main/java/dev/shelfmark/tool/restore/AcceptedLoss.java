@@ -22,7 +22,9 @@ enum AcceptedLoss {
     void requireCovers(Proposal proposal) {
         if (this != GAPS && !proposal.gaps().isEmpty()) {
             throw CommandException.refused("no segment holds " + Planner.listSome(proposal.gaps())
-                    + ". Check that the bucket is complete, or add --accept-gaps");
+                    + ". Check that the bucket is complete. Otherwise add --accept-gaps, and before you start the clients,"
+                    + " set auto.offset.reset=none in each group that has not passed the gap"
+                    + " (docs/guides/repair.md#move-consumers-past-a-gap)");
         }
         if (this == NONE && !proposal.missingStarts().isEmpty()) {
             throw CommandException.refused("no segment holds " + Planner.listSome(proposal.missingStarts())

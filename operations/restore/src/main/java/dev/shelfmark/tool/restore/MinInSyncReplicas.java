@@ -2,6 +2,7 @@ package dev.shelfmark.tool.restore;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.TopicConfig;
@@ -51,12 +52,14 @@ final class MinInSyncReplicas {
 
     /** Notes a saved topic for which the new cluster may acknowledge a record with fewer replicas. */
     void noteLowerValue(SettingsBackup.Topic topic, int replicas) {
-        if (!topic.config().containsKey(KEY)) {
+        // Earlier versions saved these two only if the topic had its own value.
+        if (!topic.config().keySet().containsAll(Set.of(KEY, TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG))) {
             notes.accept(
                     "topics that get the new cluster's defaults, because the backup of an earlier version lacks"
                             + " inherited settings such as " + KEY + " and message.timestamp.type",
                     topic.name());
-        } else if (replicas < Math.min(topic.replicationFactor(), valueIn(topic.config()))) {
+        }
+        if (replicas < Math.min(topic.replicationFactor(), valueIn(topic.config()))) {
             notes.accept(
                     "topics for which acks=all will wait for fewer replicas than their " + KEY
                             + ", because there are too few brokers",

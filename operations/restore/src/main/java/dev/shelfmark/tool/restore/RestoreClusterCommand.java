@@ -271,12 +271,12 @@ public final class RestoreClusterCommand extends ToolCommand {
                 + plan.topics().size() + ", partitions: " + plan.partitions().size() + ", groups: "
                 + plan.groups().size() + ", ACLs: " + plan.acls().size() + ", quotas: "
                 + plan.quotas().size() + ")");
-        err().println(
-                        "lost: records that were never tiered, Kafka's internal topics, share groups, group settings, and "
-                                + (backupFile == null
-                                        ? "without --settings-backup all group offsets, ACLs, quotas, and topics that are compacted or not tiered"
-                                        : "offsets and settings that changed after the backup of "
-                                                + Instant.ofEpochMilli(backup.takenAtMs())));
+        err().println("lost: records that were never tiered, Kafka's internal topics, share groups, group settings,"
+                + " dynamic broker settings such as a default for min.insync.replicas, and "
+                + (backupFile == null
+                        ? "without --settings-backup all group offsets, ACLs, quotas, and topics that are compacted or not tiered"
+                        : "offsets and settings that changed after the backup of "
+                                + Instant.ofEpochMilli(backup.takenAtMs())));
         err().println("a group without a saved position in a topic follows auto.offset.reset, and by default skips"
                 + " the restored records (docs/guides/restore.md#what-comes-back)");
         proposal.notes().forEach(err()::println);
@@ -287,7 +287,8 @@ public final class RestoreClusterCommand extends ToolCommand {
                     + " bucket (docs/guides/restore.md#choose-between-the-two-files)");
         }
         if (!proposal.gaps().isEmpty()) {
-            err().println("gaps at which consumers will get stuck: " + Planner.listSome(proposal.gaps()));
+            err().println("gaps at which a consumer by default skips to the end of the log: "
+                    + Planner.listSome(proposal.gaps()));
         }
         if (!proposal.missingStarts().isEmpty()) {
             err().println("missing before the first readable segment: " + Planner.listSome(proposal.missingStarts()));

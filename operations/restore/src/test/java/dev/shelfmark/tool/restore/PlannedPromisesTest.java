@@ -32,7 +32,8 @@ class PlannedPromisesTest {
     private static final String MIN_ISR = "min.insync.replicas";
     private static final SavedRecord RECORD = new SavedRecord(0, 0, new byte[1], new byte[1], List.of());
 
-    private final Map<String, String> config = new HashMap<>(Map.of(MIN_ISR, "1"));
+    private final Map<String, String> config =
+            new HashMap<>(Map.of(MIN_ISR, "1", "message.timestamp.type", "CreateTime"));
     private final Set<String> inherited = new HashSet<>(Set.of(MIN_ISR));
     private final List<Log> logs = new ArrayList<>(List.of(new Log(0, 300)));
     private final List<SavedRecord> records = new ArrayList<>();
@@ -181,9 +182,10 @@ class PlannedPromisesTest {
         assertNote("min.insync.replicas=2.*: controller.properties");
     }
 
-    @Test
-    void aBackupOfAnEarlierVersionIsNotedAsLackingTheValue() {
-        config.clear();
+    @ParameterizedTest
+    @CsvSource({MIN_ISR, "message.timestamp.type"})
+    void aBackupOfAnEarlierVersionIsNotedEvenIfTheTopicHadOneValueOfItsOwn(String ownSetting) {
+        config.keySet().retainAll(Set.of(ownSetting));
         inherited.clear();
 
         assertNote("lacks .*min.insync.replicas.*: orders");

@@ -124,7 +124,12 @@ class RestoreClusterCommandTest {
 
         assertThat(result.out()).containsIgnoringWhitespaces("\"nextOffset\": 100");
         assertThat(result.err())
-                .contains("assuming replication factor 1", "share groups", "auto.offset.reset", "nothing was changed");
+                .contains(
+                        "assuming replication factor 1",
+                        "share groups",
+                        "dynamic broker settings",
+                        "auto.offset.reset",
+                        "nothing was changed");
     }
 
     @Test
@@ -326,8 +331,8 @@ class RestoreClusterCommandTest {
     void gapIsRefusedUnlessAccepted() {
         tier(Shell.CLUSTER, "orders", 200);
 
-        assertThat(run("--yes").exits(1).err()).contains("orders-0 (offsets 100 to 199)");
-        run("--accept-gaps").exits(0);
+        assertThat(run("--yes").exits(1).err()).contains("orders-0 (offsets 100 to 199)", "auto.offset.reset=none");
+        assertThat(run("--accept-gaps").exits(0).err()).contains("skips to the end of the log");
     }
 
     @Test

@@ -157,8 +157,9 @@ public final class RetentionCheck {
         return Finding.of(FindingCause.OVERDUE_RETENTION, place, detail + cause)
                 .withOffsets(blocker.startOffset(), blocker.endOffset(), null)
                 .withAdvice("A timestamp in the future keeps its segment and all later ones from expiring. If you no"
-                        + " longer need any record up to that segment's end, run kafka-delete-records.sh with the"
-                        + " next offset. Set message.timestamp.after.max.ms to reject such records.");
+                        + " longer need any record up to that segment's end, move the consumer groups past it, and then"
+                        + " run kafka-delete-records.sh with the next offset."
+                        + " Set message.timestamp.after.max.ms to reject such records.");
     }
 
     private static Finding loss(Finding.Place place, PartitionLog log, RetentionProgress progress) {
