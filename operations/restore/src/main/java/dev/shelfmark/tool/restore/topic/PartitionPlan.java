@@ -6,12 +6,14 @@ import dev.shelfmark.tool.storage.bucket.SegmentLayout;
 import dev.shelfmark.tool.storage.bucket.SegmentName;
 import dev.shelfmark.tool.storage.reader.BatchReader;
 import dev.shelfmark.tool.storage.reader.Lineage;
+import dev.shelfmark.tool.storage.reader.OffsetRange;
 import dev.shelfmark.tool.storage.reader.RemoteStorage;
 import dev.shelfmark.tool.storage.reader.SegmentFault;
 import dev.shelfmark.tool.storage.reader.SegmentIndexes;
 import dev.shelfmark.tool.support.cli.Workers;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -25,9 +27,10 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
  * Describes which of a partition's deleted segments are available in the remote storage.
  *
  * @param missing the segments whose objects must be undeleted first
+ * @param skipsMissing whether the operator has given up the missing segments
  * @param oldestTimestampMs the lowest timestamp among the first batches of the available segments
  */
-record PartitionPlan(DeletedLog log, Set<SegmentRecord> missing, long oldestTimestampMs) {
+record PartitionPlan(DeletedLog log, Set<SegmentRecord> missing, boolean skipsMissing, long oldestTimestampMs) {
 
     private static final int READERS = 8;
 
@@ -36,7 +39,7 @@ record PartitionPlan(DeletedLog log, Set<SegmentRecord> missing, long oldestTime
      *
      * @throws CommandException if a segment exists, but cannot be read
      */
-    static PartitionPlan probe(DeletedLog log, RemoteStorage storage, BooleanSupplier stopped) {
+    static PartitionPlan probe(DeletedLog log, boolean skipsMissing, RemoteStorage storage, BooleanSupplier stopped) {
         Set<SegmentRecord> missing = new LinkedHashSet<>();
         LongSummaryStatistics timestamps = new LongSummaryStatistics();
         try (Workers workers = new Workers(READERS, 4 * READERS, stopped)) {
@@ -47,7 +50,7 @@ record PartitionPlan(DeletedLog log, Set<SegmentRecord> missing, long oldestTime
             }
             workers.finish();
         }
-        return new PartitionPlan(log, missing, timestamps.getMin());
+        return new PartitionPlan(log, missing, skipsMissing, timestamps.getMin());
     }
 
     /**
@@ -70,6 +73,15 @@ record PartitionPlan(DeletedLog log, Set<SegmentRecord> missing, long oldestTime
     /** Returns the log without the missing segments. */
     DeletedLog available() {
         return log.without(missing);
+    }
+
+    /** Returns the offsets that the copy would lack. Missing segments count only once they have been given up. */
+    List<OffsetRange> gaps() {
+        return (skipsMissing ? available() : log).gapsIn(log.offsets());
+    }
+
+    long offsetsInGaps() {
+        return gaps().stream().mapToLong(OffsetRange::size).sum();
     }
 
     /** Returns the keys of the missing segments' objects. */

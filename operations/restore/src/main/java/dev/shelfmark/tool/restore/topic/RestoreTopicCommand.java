@@ -66,6 +66,18 @@ public final class RestoreTopicCommand extends InspectCommand {
 
     private static final int UNDELETERS = 32;
 
+    private static final List<Column<PartitionPlan>> COLUMNS = List.of(
+            Column.of("topic", plan -> plan.log().partition().topicName()),
+            Column.of(
+                    "topicId", plan -> TextualId.of(plan.log().partition().key().topicId()), Form.WIDE),
+            Column.of("partition", plan -> plan.log().number()),
+            Column.titled("startOffset", "FROM", plan -> plan.log().offsets().start()),
+            Column.titled("endOffset", "TO", plan -> plan.log().offsets().end() - 1),
+            Column.of("segments", plan -> plan.log().deleted().size(), Form.COUNT),
+            Column.of("bytes", plan -> plan.log().bytes(), Form.BYTES),
+            Column.of("toUndelete", plan -> plan.missing().size(), Form.COUNT),
+            Column.of("offsetsInGaps", PartitionPlan::offsetsInGaps, Form.COUNT));
+
     @Option(
             names = "--to",
             paramLabel = "TOPIC",
@@ -128,7 +140,7 @@ public final class RestoreTopicCommand extends InspectCommand {
                     "the copy could miss records whose objects still exist. Run 'shelfmark repair' first, or"
                             + " add --skip-missing to copy only the segments that have a row");
         }
-        output.require(columns());
+        output.require(COLUMNS);
         SegmentLayout names = SegmentLayout.named(
                 layout != null ? layout : setting(CommandKeys.BUCKET_LAYOUT).orElse("aiven"));
         Optional<ResultFile> objects = Optional.ofNullable(objectsFile).map(file -> new ResultFile("--objects", file));
@@ -138,7 +150,7 @@ public final class RestoreTopicCommand extends InspectCommand {
                 undelete(missingKeys(probe(logs, storage), names));
             }
             List<PartitionPlan> plans = probe(logs, storage);
-            output.print(columns(), plans, out());
+            output.print(COLUMNS, plans, out());
             out().flush();
             List<String> missing = missingKeys(plans, names);
             objects.ifPresent(file -> write(missing, file));
@@ -156,34 +168,8 @@ public final class RestoreTopicCommand extends InspectCommand {
         }
     }
 
-    private List<Column<PartitionPlan>> columns() {
-        return List.of(
-                Column.of("topic", plan -> plan.log().partition().topicName()),
-                Column.of(
-                        "topicId",
-                        plan -> TextualId.of(plan.log().partition().key().topicId()),
-                        Form.WIDE),
-                Column.of("partition", plan -> plan.log().number()),
-                Column.titled(
-                        "startOffset", "FROM", plan -> plan.log().offsets().start()),
-                Column.titled("endOffset", "TO", plan -> plan.log().offsets().end() - 1),
-                Column.of("segments", plan -> plan.log().deleted().size(), Form.COUNT),
-                Column.of("bytes", plan -> plan.log().bytes(), Form.BYTES),
-                Column.of("toUndelete", plan -> plan.missing().size(), Form.COUNT),
-                Column.of(
-                        "offsetsInGaps",
-                        plan -> gaps(plan).stream().mapToLong(OffsetRange::size).sum(),
-                        Form.COUNT));
-    }
-
-    /** Returns the offsets that the copy would lack. Missing objects count only once the operator has given them up. */
-    private List<OffsetRange> gaps(PartitionPlan plan) {
-        DeletedLog copied = skipMissing ? plan.available() : plan.log();
-        return copied.gapsIn(plan.log().offsets());
-    }
-
     private void warnOfGaps(PartitionPlan plan) {
-        for (OffsetRange offsets : gaps(plan)) {
+        for (OffsetRange offsets : plan.gaps()) {
             progress()
                     .warning("offsets " + offsets + " of " + plan.log().name()
                             + " are left out, because their objects or rows are missing");
@@ -248,7 +234,8 @@ public final class RestoreTopicCommand extends InspectCommand {
 
     private List<PartitionPlan> probe(List<DeletedLog> logs, RemoteStorage storage) {
         return logs.stream()
-                .map(log -> PartitionPlan.probe(log, storage, context().stopped()))
+                .map(log ->
+                        PartitionPlan.probe(log, skipMissing, storage, context().stopped()))
                 .toList();
     }
 
@@ -295,7 +282,7 @@ public final class RestoreTopicCommand extends InspectCommand {
                             + " (docs/guides/restore-topic.md). If some are gone for good, add --skip-missing"
                             + " to copy the rest");
         }
-        if (!skipMissing && plans.stream().anyMatch(plan -> !gaps(plan).isEmpty())) {
+        if (!skipMissing && plans.stream().anyMatch(plan -> !plan.gaps().isEmpty())) {
             throw CommandException.refused(
                     "some of the offsets are not in any known segment; add --skip-missing to copy the rest");
         }
