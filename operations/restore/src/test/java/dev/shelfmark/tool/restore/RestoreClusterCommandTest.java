@@ -514,8 +514,21 @@ class RestoreClusterCommandTest {
     /** A run that is killed while it copies the rows leaves its plan and complete directories behind. */
     @Test
     void finishRefusesAPartialCopyOfTheRows() {
-        shell.cluster(new ClusterRecord(
-                "successor", ClusterState.RECOVERING, 1, Shell.NOW, "ada", "", CatalogueCondition.RESTORE_UNFINISHED));
+        assertThat(finishPausedCluster(CatalogueCondition.RESTORE_UNFINISHED)
+                        .exits(1)
+                        .err())
+                .contains("1 of the 2 planned segments of orders-0");
+    }
+
+    @Test
+    void finishRefusesAClusterThatIsPausedForAnotherReason() {
+        assertThat(finishPausedCluster(CatalogueCondition.ORDINARY).exits(1).err())
+                .containsIgnoringWhitespaces("no longer because of its restore");
+    }
+
+    /** Finishes a plan with two segments, of which the catalogue has one. */
+    private Shell.Result finishPausedCluster(CatalogueCondition condition) {
+        shell.cluster(new ClusterRecord("successor", ClusterState.RECOVERING, 1, Shell.NOW, "ada", "", condition));
         tier("successor", "orders", 0);
         String id = TextualId.of(new UUID(1, "orders".hashCode()));
         var log = new Plan.Log(0, 200, new TreeMap<>(), 1_000, 2, 0, 4);
@@ -539,9 +552,6 @@ class RestoreClusterCommandTest {
                         List.of(),
                         Map.of()));
 
-        Shell.Result result =
-                shell.runConfigured(List.of("restore finish --bootstrap-server new.invalid:9092"), "--from=" + to);
-
-        assertThat(result.exits(1).err()).contains("1 of the 2 planned segments of orders-0");
+        return shell.runConfigured(List.of("restore finish --bootstrap-server new.invalid:9092"), "--from=" + to);
     }
 }
