@@ -1,8 +1,12 @@
 // Checks README, docs/ and the other pages with Harper (https://writewithharper.com), which runs offline.
 // Usage: node .ci/prose.mjs DIRECTORY-WITH-HARPER; exit code 1 if it finds something.
+import { webcrypto } from 'node:crypto';
 import { readFileSync, readdirSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+
+// Harper needs this global, which Debian 12's Node.js 18 lacks.
+globalThis.crypto ??= webcrypto;
 
 const harper = file => import(pathToFileURL(resolve(process.argv[2], 'node_modules/harper.js/dist', file)));
 const { LocalLinter, Dialect } = await harper('index.js');
