@@ -11,7 +11,7 @@ import software.amazon.awssdk.services.dynamodb.model.QueryRequest;
  */
 public final class Query {
 
-    private final Placeholders placeholders = new Placeholders();
+    private final ExpressionAttributes placeholders = new ExpressionAttributes();
     private final QueryRequest.Builder request = QueryRequest.builder().keyConditionExpression("pk = :pk");
     private Map<String, AttributeValue> last = Map.of();
 
@@ -68,7 +68,7 @@ public final class Query {
     /** Returns the request for the next page. */
     public QueryRequest.Builder request() {
         return request.exclusiveStartKey(hasMore() ? last : null)
-                .expressionAttributeNames(Placeholders.orNull(placeholders.names))
+                .expressionAttributeNames(ExpressionAttributes.orNull(placeholders.names))
                 .expressionAttributeValues(placeholders.values);
     }
 }

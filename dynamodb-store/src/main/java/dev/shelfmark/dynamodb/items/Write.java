@@ -18,7 +18,7 @@ public final class Write {
 
     private final Kind kind;
     private final Item item;
-    private final Placeholders placeholders = new Placeholders();
+    private final ExpressionAttributes placeholders = new ExpressionAttributes();
     private final StringJoiner assignments = new StringJoiner(", ", "SET ", "");
     private @Nullable String condition;
 
@@ -66,8 +66,8 @@ public final class Write {
     /** Returns the action in the SDK's form. */
     public TransactWriteItem action(String table) {
         Map<String, AttributeValue> key = ItemKeys.of(item.text(ItemKeys.PK), item.sortKey());
-        Map<String, String> names = Placeholders.orNull(placeholders.names);
-        Map<String, AttributeValue> values = Placeholders.orNull(placeholders.values);
+        Map<String, String> names = ExpressionAttributes.orNull(placeholders.names);
+        Map<String, AttributeValue> values = ExpressionAttributes.orNull(placeholders.values);
         TransactWriteItem.Builder action = TransactWriteItem.builder();
         switch (kind) {
             case PUT ->

@@ -45,7 +45,7 @@ final class Migration {
     final StateChanges state;
     final TopicAccess topic;
     final ClusterIdentity identity;
-    final AcceptedLoss acceptedLoss;
+    final AcceptedOffsets acceptedLoss;
 
     private final Set<Integer> knownBrokers = new TreeSet<>();
 
@@ -69,7 +69,7 @@ final class Migration {
         this.state = new StateChanges(records, clusterId, progress, cancellation);
         this.topic = new TopicAccess(kafka, state, cancellation);
         this.identity = new ClusterIdentity(store, kafka);
-        this.acceptedLoss = new AcceptedLoss(options.acceptedMissing);
+        this.acceptedLoss = new AcceptedOffsets(options.acceptedMissing);
     }
 
     /**

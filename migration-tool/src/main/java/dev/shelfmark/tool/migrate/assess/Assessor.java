@@ -84,12 +84,12 @@ final class Assessor {
 
         Map<PartitionKey, LogRange> logs =
                 checker.topics().logs(checker.topics().listed().keySet());
-        List<PartitionTotals> partitions = new ArrayList<>();
+        List<LiveTotals> partitions = new ArrayList<>();
         // Read the store directly, without catching up, so that the totals agree with the counts of events.
         copy.store()
                 .listing()
                 .partitions(kafka.clusterId())
-                .forEach(partition -> partitions.add(PartitionTotals.read(
+                .forEach(partition -> partitions.add(LiveTotals.read(
                         copy.store(),
                         partition,
                         logs.getOrDefault(partition.key(), LogRange.UNKNOWN).start())));
@@ -124,31 +124,31 @@ final class Assessor {
         return checker;
     }
 
-    private Assessment.Counts counts(List<PartitionTotals> partitions, Duration readTime) {
-        long live = partitions.stream().mapToLong(PartitionTotals::live).sum();
+    private Assessment.Counts counts(List<LiveTotals> partitions, Duration readTime) {
+        long live = partitions.stream().mapToLong(LiveTotals::live).sum();
         return new Assessment.Counts(
                 events.events(),
                 trial.skippedEvents(),
                 readTime.toMillis(),
                 partitions.size() + copy.forgottenPartitions(),
                 live,
-                partitions.stream().mapToLong(PartitionTotals::finished).sum(),
-                partitions.stream().mapToLong(PartitionTotals::finishedBytes).sum(),
+                partitions.stream().mapToLong(LiveTotals::finished).sum(),
+                partitions.stream().mapToLong(LiveTotals::finishedBytes).sum(),
                 partitions.stream()
                         .mapToLong(each -> each.finished() - each.readable())
                         .sum(),
                 events.uploads() - live);
     }
 
-    private static List<Assessment.TopicSize> largestTopics(List<PartitionTotals> partitions) {
-        Map<UUID, List<PartitionTotals>> byTopic = partitions.stream()
+    private static List<Assessment.TopicSize> largestTopics(List<LiveTotals> partitions) {
+        Map<UUID, List<LiveTotals>> byTopic = partitions.stream()
                 .collect(Collectors.groupingBy(each -> each.key().topicId()));
         return byTopic.values().stream()
                 .map(topic -> new Assessment.TopicSize(
                         topic.get(0).topic(),
                         TextualId.of(topic.get(0).key().topicId()),
-                        topic.stream().mapToLong(PartitionTotals::readable).sum(),
-                        topic.stream().mapToLong(PartitionTotals::readableBytes).sum()))
+                        topic.stream().mapToLong(LiveTotals::readable).sum(),
+                        topic.stream().mapToLong(LiveTotals::readableBytes).sum()))
                 .filter(topic -> topic.segments() > 0)
                 .sorted(Comparator.comparingLong(Assessment.TopicSize::bytes)
                         .reversed()

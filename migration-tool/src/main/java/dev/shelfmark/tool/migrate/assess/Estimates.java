@@ -71,14 +71,14 @@ final class Estimates {
      * Estimates each broker's heap. Kafka's own manager caches the segments of every replica on the broker, whereas
      * Shelfmark caches only the partitions that the broker leads.
      */
-    static List<Assessment.BrokerHeap> heaps(String clusterId, ClusterLayout layout, List<PartitionTotals> partitions) {
-        Map<PartitionKey, PartitionTotals> byKey = new HashMap<>();
+    static List<Assessment.BrokerHeap> heaps(String clusterId, ClusterLayout layout, List<LiveTotals> partitions) {
+        Map<PartitionKey, LiveTotals> byKey = new HashMap<>();
         partitions.forEach(partition -> byKey.put(partition.key(), partition));
         Map<Integer, Assessment.BrokerHeap> heaps = new TreeMap<>();
         layout.knownBrokers().forEach(broker -> heaps.put(broker, new Assessment.BrokerHeap(broker, 0, 0, 0)));
         for (ClusterLayout.Topic topic : layout.topics()) {
             for (ClusterLayout.Partition partition : topic.partitions()) {
-                PartitionTotals totals =
+                LiveTotals totals =
                         byKey.get(new PartitionKey(clusterId, KafkaMapping.uuid(topic.id()), partition.number()));
                 if (totals != null) {
                     partition
@@ -92,7 +92,7 @@ final class Estimates {
     }
 
     private static Assessment.BrokerHeap add(
-            Assessment.BrokerHeap heap, ClusterLayout.Partition partition, PartitionTotals totals) {
+            Assessment.BrokerHeap heap, ClusterLayout.Partition partition, LiveTotals totals) {
         long custom = totals.withCustomMetadata() * HEAP_PER_CUSTOM_METADATA + totals.customMetadataBytes();
         boolean leads = Objects.equals(partition.leader(), heap.broker());
         return new Assessment.BrokerHeap(

@@ -115,10 +115,10 @@ public final class ExplainCommand extends ToolCommand {
 
     @Override
     protected void run() {
-        RetentionCycle.Overrides overrides = new RetentionCycle.Overrides(retention, retentionBytes);
+        RetentionForecast.Overrides overrides = new RetentionForecast.Overrides(retention, retentionBytes);
         TopicExplanation explanation = explain(overrides);
         progress().end();
-        if (!overrides.equals(RetentionCycle.Overrides.NONE)) {
+        if (!overrides.equals(RetentionForecast.Overrides.NONE)) {
             printPreview(explanation);
         } else if (output.isTable()) {
             printText(explanation.statements());
@@ -127,7 +127,7 @@ public final class ExplainCommand extends ToolCommand {
         }
     }
 
-    private TopicExplanation explain(RetentionCycle.Overrides overrides) {
+    private TopicExplanation explain(RetentionForecast.Overrides overrides) {
         useMetadataTopicIfNoStore(brokerOptions);
         CatalogueListing listing = target().pacedListing();
         listing.verify();
@@ -146,7 +146,8 @@ public final class ExplainCommand extends ToolCommand {
     }
 
     /** A failure of the bucket does not end the command, because an operator needs the other answers most when the storage is down. */
-    private TopicExplanation explain(TopicLookup lookup, TopicLookup.Topic found, RetentionCycle.Overrides overrides) {
+    private TopicExplanation explain(
+            TopicLookup lookup, TopicLookup.Topic found, RetentionForecast.Overrides overrides) {
         List<String> omissions = new ArrayList<>();
         try (BucketComparison bucket = BucketComparison.ofFile(command, context())) {
             if (bucket != null) {

@@ -157,7 +157,7 @@ record PartitionExplainer(PartitionFacts partition, Instant now, Duration stalle
                             + " has uploaded or deleted its own copy of the records.";
             return note(Situation.NEXT_DELETION, 0, text, "");
         }
-        RetentionCycle cycle = RetentionCycle.of(partition, RetentionCycle.Overrides.NONE, now);
+        RetentionForecast cycle = RetentionForecast.of(partition, RetentionForecast.Overrides.NONE, now);
         if (cycle.segments() > 0) {
             String text = (cycle.exact() ? "" : "at least ") + Formats.bytes(cycle.bytes()) + " in "
                     + Formats.count(cycle.segments(), "segment")
@@ -173,7 +173,7 @@ record PartitionExplainer(PartitionFacts partition, Instant now, Duration stalle
                 .flatMap(oldest -> nextDeletion(oldest, cycle, log.topic().retentionMs()));
     }
 
-    private Optional<PartitionNote> nextDeletion(SegmentRecord oldest, RetentionCycle cycle, long retentionMs) {
+    private Optional<PartitionNote> nextDeletion(SegmentRecord oldest, RetentionForecast cycle, long retentionMs) {
         long newestMs = oldest.maxTimestampMs();
         List<String> conditions = new ArrayList<>();
         if (retentionMs >= 0) {

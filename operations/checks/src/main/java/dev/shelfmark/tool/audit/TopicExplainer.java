@@ -42,12 +42,12 @@ record TopicExplainer(
      */
     TopicExplanation explain(
             ConsistencyChecker checker,
-            RetentionCycle.Overrides overrides,
+            RetentionForecast.Overrides overrides,
             Supplier<Optional<String>> doubtAboutBucket) {
         TopicSizes sizes = new TopicSizes(now);
         FindingExplainer explainer = new FindingExplainer(checker.advice());
         List<PartitionNote> notes = new ArrayList<>();
-        List<RetentionCycle> cycles = new ArrayList<>();
+        List<RetentionForecast> cycles = new ArrayList<>();
         List<Finding> later = new ArrayList<>();
         Map<TopicPartition, Map<Integer, Long>> replicaSizes =
                 brokers == null ? Map.of() : brokers.replicaSizes(topic.name());
@@ -66,7 +66,7 @@ record TopicExplainer(
                     notes.addAll(explainer.notes(worthStating(checked.findings())));
                     notes.addAll(explainPartition(partition));
                     notes.addAll(explainDisks(partition, replicaSizes));
-                    cycles.add(RetentionCycle.of(partition, overrides, now));
+                    cycles.add(RetentionForecast.of(partition, overrides, now));
                 },
                 later::addAll);
         notes.removeIf(note -> isRepeatedBy(note, later));
@@ -164,7 +164,7 @@ record TopicExplainer(
         return statements;
     }
 
-    private Preview preview(RetentionCycle cycle, List<Statement> statements) {
+    private Preview preview(RetentionForecast cycle, List<Statement> statements) {
         List<String> warnings = statements.stream()
                 .filter(statement -> statement.warnsAbout(cycle.partition()))
                 .map(Statement::text)

@@ -22,7 +22,7 @@ record TopicExplanation(List<Statement> statements, List<Preview> preview) {
      * @param exact false if the brokers may delete more
      * @param warnings the texts of the statements that call for action
      */
-    record Preview(RetentionCycle cycle, boolean exact, List<String> warnings) {}
+    record Preview(RetentionForecast cycle, boolean exact, List<String> warnings) {}
 
     TopicExplanation {
         statements = statements.stream()

@@ -5,8 +5,8 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.ListedPartition;
-import dev.shelfmark.tool.storage.reader.Lineage;
 import dev.shelfmark.tool.storage.reader.OffsetRange;
+import dev.shelfmark.tool.storage.reader.ReconstructedLog;
 import dev.shelfmark.tool.support.cluster.RetentionLimits;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -351,7 +351,8 @@ final class Planner {
     private Plan.Partition partition(Source source, int number, int replicas) {
         SettingsBackup.Log saved = source.savedLog(number);
         Plan.Log log = source.logs.computeIfAbsent(
-                number, untiered -> new TieredLog(PartitionSummary.NEW, new Lineage(List.of(), saved.start())).plan());
+                number,
+                untiered -> new TieredLog(PartitionSummary.NEW, new ReconstructedLog(List.of(), saved.start())).plan());
         if (log.segments() == 0 && !source.lastSegments.isEmpty()) {
             note("partitions that will be empty, because they have no readable segment", source.name + "-" + number);
         }

@@ -25,7 +25,7 @@ import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.tool.storage.reader.Lineage;
+import dev.shelfmark.tool.storage.reader.ReconstructedLog;
 import dev.shelfmark.tool.support.cli.StoreHandle;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.cli.Workers;
@@ -256,7 +256,7 @@ final class RowTransfer {
                     + " segments of " + summary.topicName() + "-" + key.partition()
                     + "; run 'shelfmark repair' with the bucket first");
         }
-        return new TieredLog(summary, new Lineage(rows.values(), planner.logStart(key)));
+        return new TieredLog(summary, new ReconstructedLog(rows.values(), planner.logStart(key)));
     }
 
     /** Returns the copies that earlier restores of a cluster have made, and that never became ready. */

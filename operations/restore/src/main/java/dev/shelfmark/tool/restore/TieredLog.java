@@ -2,12 +2,12 @@ package dev.shelfmark.tool.restore;
 
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.tool.storage.reader.Lineage;
+import dev.shelfmark.tool.storage.reader.ReconstructedLog;
 import java.util.List;
 import java.util.NavigableMap;
 
 /** What the catalogue knows about a lost partition: its summary, and the log that its segments form. */
-record TieredLog(PartitionSummary summary, Lineage lineage) {
+record TieredLog(PartitionSummary summary, ReconstructedLog lineage) {
     /**
      * How much higher the new leader epoch is than the last tiered epoch. It has to be higher, because Kafka drops all
      * epochs of a log that are not below the leader's epoch. The margin also skips the epochs of records that were

@@ -13,7 +13,7 @@ import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.restore.SettingsBackup.Log;
 import dev.shelfmark.tool.restore.SettingsBackup.Position;
 import dev.shelfmark.tool.restore.SettingsBackup.SavedRecord;
-import dev.shelfmark.tool.storage.reader.Lineage;
+import dev.shelfmark.tool.storage.reader.ReconstructedLog;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -63,7 +63,7 @@ class PlannedPromisesTest {
             planner.add(
                     new ListedPartition(
                             new PartitionKey("lost", ORDERS, partition), "orders", 2, 1, PartitionDeletion.NONE),
-                    new TieredLog(PartitionSummary.NEW, new Lineage(List.of(row), 0)));
+                    new TieredLog(PartitionSummary.NEW, new ReconstructedLog(List.of(row), 0)));
         });
         return planner.plan("lost", new TopicChoices(Set.of(), Set.of(), partitionCounts), Instant.EPOCH);
     }

@@ -10,7 +10,7 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.ListedPartition;
-import dev.shelfmark.tool.storage.reader.Lineage;
+import dev.shelfmark.tool.storage.reader.ReconstructedLog;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -37,7 +37,7 @@ class PlannerTest {
     }
 
     private static TieredLog tiered(long logStart, SegmentRecord... rows) {
-        return new TieredLog(PartitionSummary.NEW, new Lineage(List.of(rows), logStart));
+        return new TieredLog(PartitionSummary.NEW, new ReconstructedLog(List.of(rows), logStart));
     }
 
     @Test
@@ -101,7 +101,7 @@ class PlannerTest {
     void offsetsAndEpochsContinueAboveTheRestoredLog() {
         var expired =
                 new PartitionSummary(9, "orders", 0, 0, PartitionDeletion.NONE, new TreeMap<>(Map.of(5_000, 99L)));
-        Plan.Log log = new TieredLog(expired, new Lineage(List.of(), 0)).plan();
+        Plan.Log log = new TieredLog(expired, new ReconstructedLog(List.of(), 0)).plan();
 
         assertThat(log.end()).isEqualTo(100);
         assertThat(log.leaderEpoch()).isGreaterThan(5_000);

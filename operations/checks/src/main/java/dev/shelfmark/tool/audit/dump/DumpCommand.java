@@ -9,12 +9,12 @@ import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.audit.CatalogueReader;
 import dev.shelfmark.tool.audit.InspectCommand;
 import dev.shelfmark.tool.audit.TopicPresence;
-import dev.shelfmark.tool.storage.reader.Lineage;
 import dev.shelfmark.tool.storage.reader.OffsetRange;
-import dev.shelfmark.tool.storage.reader.PartitionReader;
 import dev.shelfmark.tool.storage.reader.PluginOptions;
+import dev.shelfmark.tool.storage.reader.ReconstructedLog;
 import dev.shelfmark.tool.storage.reader.RecordSelection;
 import dev.shelfmark.tool.storage.reader.RemoteStorage;
+import dev.shelfmark.tool.storage.reader.TieredLogReader;
 import dev.shelfmark.tool.storage.reader.TopicRows;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.console.Formats;
@@ -149,9 +149,9 @@ public final class DumpCommand extends InspectCommand {
             RecordPrinter printer) {
         try (RemoteStorage storage = plugin.open()) {
             logStarts.forEach((partition, logStart) -> {
-                Lineage log = new Lineage(TopicRows.live(catalogue.listing(), partition), logStart);
-                try (PartitionReader reader =
-                        new PartitionReader(storage, partition, log.slices(), selection, context()::requireRunning)) {
+                ReconstructedLog log = new ReconstructedLog(TopicRows.live(catalogue.listing(), partition), logStart);
+                try (TieredLogReader reader =
+                        new TieredLogReader(storage, partition, log.slices(), selection, context()::requireRunning)) {
                     for (Record record = reader.next(); record != null; record = reader.next()) {
                         printer.print(partition, record);
                     }
@@ -198,7 +198,7 @@ public final class DumpCommand extends InspectCommand {
         exitWith(ExitCode.REFUSED.code());
     }
 
-    private void printOmissions(ListedPartition partition, PartitionReader reader, List<OffsetRange> gapsAtEnds) {
+    private void printOmissions(ListedPartition partition, TieredLogReader reader, List<OffsetRange> gapsAtEnds) {
         String name = partition.topicName() + "-" + partition.key().partition();
         for (OffsetRange offsets : reader.undecided()) {
             err().note("offsets " + offsets + " of " + name

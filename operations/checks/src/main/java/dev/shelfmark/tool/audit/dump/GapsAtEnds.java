@@ -2,7 +2,7 @@ package dev.shelfmark.tool.audit.dump;
 
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.storage.reader.OffsetRange;
-import dev.shelfmark.tool.storage.reader.PartitionReader;
+import dev.shelfmark.tool.storage.reader.TieredLogReader;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.TolerantLeaders;
 import java.util.List;
@@ -37,7 +37,7 @@ final class GapsAtEnds {
      * @param earlierLogStart the log start offset from before the rows were read
      * @param reader has returned its last record
      */
-    List<OffsetRange> of(ListedPartition partition, long earlierLogStart, PartitionReader reader) {
+    List<OffsetRange> of(ListedPartition partition, long earlierLogStart, TieredLogReader reader) {
         TopicPartition name = nameOf(partition);
         long localStart = localStarts.getOrDefault(name, -1L);
         long logStart = reader.gapsAtEnds(earlierLogStart, localStart).isEmpty()

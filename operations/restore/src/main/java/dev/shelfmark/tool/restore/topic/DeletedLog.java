@@ -4,11 +4,11 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.ListedPartition;
-import dev.shelfmark.tool.storage.reader.Lineage;
 import dev.shelfmark.tool.storage.reader.OffsetRange;
-import dev.shelfmark.tool.storage.reader.PartitionReader;
+import dev.shelfmark.tool.storage.reader.ReconstructedLog;
 import dev.shelfmark.tool.storage.reader.RecordSelection;
 import dev.shelfmark.tool.storage.reader.RemoteStorage;
+import dev.shelfmark.tool.storage.reader.TieredLogReader;
 import dev.shelfmark.tool.storage.reader.TopicRows;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import java.time.Instant;
@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * @param abandoned the segments with records that the brokers no longer serve, but that we cannot copy either, because
  *     the log has been truncated since and has given their offsets to other records
  */
-record DeletedLog(ListedPartition partition, List<Lineage.Slice> slices, long end, List<SegmentRecord> abandoned) {
+record DeletedLog(
+        ListedPartition partition, List<ReconstructedLog.Slice> slices, long end, List<SegmentRecord> abandoned) {
 
     /**
      * Reads a partition's live and deleted rows, without those of uploads that never finished.
@@ -53,7 +54,7 @@ record DeletedLog(ListedPartition partition, List<Lineage.Slice> slices, long en
      *     that expired in between would look abandoned
      */
     static DeletedLog of(ListedPartition partition, List<SegmentRecord> rows, @Nullable LogRange served) {
-        Lineage lineage = new Lineage(
+        ReconstructedLog lineage = new ReconstructedLog(
                 rows.stream()
                         .map(row -> row.toBuilder()
                                 .state(SegmentState.COPY_SEGMENT_FINISHED)
@@ -78,13 +79,13 @@ record DeletedLog(ListedPartition partition, List<Lineage.Slice> slices, long en
     }
 
     /** Returns the slices that contain deleted records. */
-    List<Lineage.Slice> deleted() {
+    List<ReconstructedLog.Slice> deleted() {
         return slices.stream().filter(slice -> slice.offsets().start() < end).toList();
     }
 
     /** Returns the offsets from the first deleted record to the last. {@link #deleted} must not be empty. */
     OffsetRange offsets() {
-        List<Lineage.Slice> deleted = deleted();
+        List<ReconstructedLog.Slice> deleted = deleted();
         long last = deleted.get(deleted.size() - 1).offsets().end();
         return new OffsetRange(deleted.get(0).offsets().start(), Math.min(end, last));
     }
@@ -100,7 +101,7 @@ record DeletedLog(ListedPartition partition, List<Lineage.Slice> slices, long en
     List<OffsetRange> gapsIn(OffsetRange wanted) {
         List<OffsetRange> gaps = new ArrayList<>();
         long next = wanted.start();
-        for (Lineage.Slice slice : slices) {
+        for (ReconstructedLog.Slice slice : slices) {
             new OffsetRange(next, slice.offsets().start()).intersection(wanted).ifPresent(gaps::add);
             next = slice.offsets().end();
         }
@@ -120,8 +121,8 @@ record DeletedLog(ListedPartition partition, List<Lineage.Slice> slices, long en
     }
 
     /** Opens a reader for the committed records between offset {@code from} and {@link #end}. */
-    PartitionReader open(RemoteStorage storage, long from, Runnable beforeEachBatch) {
-        return new PartitionReader(
+    TieredLogReader open(RemoteStorage storage, long from, Runnable beforeEachBatch) {
+        return new TieredLogReader(
                 storage, partition, slices, RecordSelection.committed(new OffsetRange(from, end)), beforeEachBatch);
     }
 

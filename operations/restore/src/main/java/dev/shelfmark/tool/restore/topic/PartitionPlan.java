@@ -5,8 +5,8 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.storage.bucket.SegmentLayout;
 import dev.shelfmark.tool.storage.bucket.SegmentName;
 import dev.shelfmark.tool.storage.reader.BatchReader;
-import dev.shelfmark.tool.storage.reader.Lineage;
 import dev.shelfmark.tool.storage.reader.OffsetRange;
+import dev.shelfmark.tool.storage.reader.ReconstructedLog;
 import dev.shelfmark.tool.storage.reader.RemoteStorage;
 import dev.shelfmark.tool.storage.reader.SegmentFault;
 import dev.shelfmark.tool.storage.reader.SegmentIndexes;
@@ -43,7 +43,7 @@ record PartitionPlan(DeletedLog log, Set<SegmentRecord> missing, boolean skipsMi
         Set<SegmentRecord> missing = new LinkedHashSet<>();
         LongSummaryStatistics timestamps = new LongSummaryStatistics();
         try (Workers workers = new Workers(READERS, 4 * READERS, stopped)) {
-            for (Lineage.Slice slice : log.deleted()) {
+            for (ReconstructedLog.Slice slice : log.deleted()) {
                 workers.start(
                         () -> firstTimestamp(storage, RemoteStorage.metadata(log.partition(), slice.segment())),
                         first -> first.ifPresentOrElse(timestamps, () -> missing.add(slice.segment())));

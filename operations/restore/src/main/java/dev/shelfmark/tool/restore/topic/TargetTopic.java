@@ -2,8 +2,8 @@ package dev.shelfmark.tool.restore.topic;
 
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.tool.storage.reader.OffsetRange;
-import dev.shelfmark.tool.storage.reader.PartitionReader;
 import dev.shelfmark.tool.storage.reader.RemoteStorage;
+import dev.shelfmark.tool.storage.reader.TieredLogReader;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.KafkaClients;
 import dev.shelfmark.tool.support.kafka.LogRange;
@@ -100,7 +100,7 @@ final class TargetTopic {
         kafka.consume("read " + partition, Map.of("isolation.level", "read_uncommitted"), consumer -> {
             consumer.assign(List.of(partition));
             consumer.seek(partition, 0);
-            try (PartitionReader source = log.open(storage, 0, checkpoint)) {
+            try (TieredLogReader source = log.open(storage, 0, checkpoint)) {
                 matched.set(compare(source, consumer, partition, records));
             }
         });
@@ -108,7 +108,7 @@ final class TargetTopic {
     }
 
     private Position compare(
-            PartitionReader source, KafkaConsumer<byte[], byte[]> consumer, TopicPartition partition, long records) {
+            TieredLogReader source, KafkaConsumer<byte[], byte[]> consumer, TopicPartition partition, long records) {
         Position position = new Position(0, 0);
         while (position.records() < records) {
             for (ConsumerRecord<byte[], byte[]> copy : poll(consumer, partition)) {
@@ -151,14 +151,14 @@ final class TargetTopic {
      * The result of copying one partition.
      *
      * @param records how many records the target has now
-     * @param openTransactions the transactions that were left out; see {@link PartitionReader#openTransactions}
+     * @param openTransactions the transactions that were left out; see {@link TieredLogReader#openTransactions}
      */
     record Copied(long records, Map<Long, OffsetRange> openTransactions) {}
 
     /** Appends the records of a log that the target lacks, and waits until all in-sync replicas have them. */
     Copied copy(DeletedLog log, Position from) {
         TopicPartition partition = new TopicPartition(name, log.number());
-        try (PartitionReader source = log.open(storage, from.nextSourceOffset(), checkpoint)) {
+        try (TieredLogReader source = log.open(storage, from.nextSourceOffset(), checkpoint)) {
             long records = kafka.withOrderedProducer("write to " + partition, PRODUCER_DEFAULTS, producer -> {
                 OrderedWriter writer = new OrderedWriter(producer, partition, from.records());
                 for (Record record = source.next(); record != null; record = source.next()) {

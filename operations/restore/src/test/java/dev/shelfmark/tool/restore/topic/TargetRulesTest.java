@@ -7,8 +7,8 @@ import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.admin.ListedPartition;
-import dev.shelfmark.tool.storage.reader.Lineage;
 import dev.shelfmark.tool.storage.reader.OffsetRange;
+import dev.shelfmark.tool.storage.reader.ReconstructedLog;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.time.Duration;
 import java.time.Instant;
@@ -57,7 +57,7 @@ final class TargetRulesTest {
         DeletedLog log = new DeletedLog(
                 new ListedPartition(
                         new PartitionKey("c", UUID.randomUUID(), 0), "orders", 1, 0, PartitionDeletion.NONE),
-                List.of(new Lineage.Slice(segment, new OffsetRange(0, 9))),
+                List.of(new ReconstructedLog.Slice(segment, new OffsetRange(0, 9))),
                 9,
                 List.of());
         TargetRules.Needs needs = TargetRules.Needs.of(List.of(new PartitionPlan(log, Set.of(), false, nanos)), now);

@@ -27,7 +27,7 @@ final class TransactionOutcomes {
 
     private final RemoteStorage storage;
     private final ListedPartition partition;
-    private final List<Lineage.Slice> slices;
+    private final List<ReconstructedLog.Slice> slices;
 
     /** The aborts that the reader has not passed yet, as producer id to first offset to marker offset. */
     private final Map<Long, NavigableMap<Long, Long>> aborts = new HashMap<>();
@@ -40,7 +40,7 @@ final class TransactionOutcomes {
 
     private Map<Long, Long> openAtSnapshot = Map.of();
 
-    TransactionOutcomes(RemoteStorage storage, ListedPartition partition, List<Lineage.Slice> slices) {
+    TransactionOutcomes(RemoteStorage storage, ListedPartition partition, List<ReconstructedLog.Slice> slices) {
         this.storage = storage;
         this.partition = partition;
         this.slices = slices;
@@ -98,7 +98,7 @@ final class TransactionOutcomes {
      * so we ignore any aborts there, and in that case the segment's producer snapshot too.
      */
     private void readNextIndexes() {
-        Lineage.Slice slice = slices.get(unread++);
+        ReconstructedLog.Slice slice = slices.get(unread++);
         RemoteLogSegmentMetadata segment = RemoteStorage.metadata(partition, slice.segment());
         SegmentIndexes indexes = new SegmentIndexes(storage, segment);
         try {

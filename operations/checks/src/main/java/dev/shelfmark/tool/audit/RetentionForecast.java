@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *     a limit
  * @param exact false if something that Kafka counts is not known, so that Kafka may delete more
  */
-record RetentionCycle(
+record RetentionForecast(
         int partition,
         int segments,
         long bytes,
@@ -50,7 +50,7 @@ record RetentionCycle(
     }
 
     /** Computes a cycle as Kafka makes it: from the lowest offset up to the first segment that must stay. */
-    static RetentionCycle of(PartitionFacts partition, Overrides overrides, Instant now) {
+    static RetentionForecast of(PartitionFacts partition, Overrides overrides, Instant now) {
         PartitionLog log = partition.log();
         long limitMs = overrides.limitMs(log);
         long limitBytes = overrides.limitBytes(log);
@@ -73,12 +73,12 @@ record RetentionCycle(
                 List<SegmentRecord> deleted = below(newStart, finished);
                 long kept = sizeOf(finished) - sizeOf(deleted);
                 long toGrow = limitBytes < 0 ? -1 : limitBytes - sizeWithout;
-                return new RetentionCycle(
+                return new RetentionForecast(
                         partition.number(), deleted.size(), sizeOf(deleted), kept, segment, toGrow, exact);
             }
             newStart = Math.max(newStart, segment.endOffset() + 1);
         }
-        return new RetentionCycle(partition.number(), finished.size(), sizeOf(finished), 0, null, -1, exact);
+        return new RetentionForecast(partition.number(), finished.size(), sizeOf(finished), 0, null, -1, exact);
     }
 
     private static List<SegmentRecord> below(long logStart, List<SegmentRecord> segments) {

@@ -14,12 +14,12 @@ import org.apache.kafka.common.TopicIdPartition;
  * the run's first search finds missing, provided that there are at most N. Offsets that go missing later are never
  * accepted, even if the total is still at most N because a broker's restart has removed an earlier gap.
  */
-final class AcceptedLoss {
+final class AcceptedOffsets {
     private final long limit;
     private final Map<TopicIdPartition, RangeSet<Long>> accepted = new HashMap<>();
     private boolean hasLooked;
 
-    AcceptedLoss(long limit) {
+    AcceptedOffsets(long limit) {
         this.limit = limit;
     }
 

@@ -21,7 +21,7 @@ import java.util.function.Predicate;
  * records that were later truncated from the log. To leave those out, we follow the leader epochs backwards from the
  * newest one, which gives the history as the last leader saw it.
  */
-public final class Lineage {
+public final class ReconstructedLog {
     /**
      * The records of one leader epoch within one segment.
      *
@@ -46,7 +46,7 @@ public final class Lineage {
      * @param rows the partition's live segments, in any order
      * @param logStart records below this offset are known to be deleted
      */
-    public Lineage(Collection<SegmentRecord> rows, long logStart) {
+    public ReconstructedLog(Collection<SegmentRecord> rows, long logStart) {
         this.logStart = logStart;
         rows.stream()
                 .filter(row -> row.state() == SegmentState.COPY_SEGMENT_FINISHED)

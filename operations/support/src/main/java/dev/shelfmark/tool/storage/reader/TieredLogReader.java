@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
  * Reads the tiered records of a partition in order, as a consumer would get them. It opens only the segments that it
  * needs. If a segment cannot be read, methods throw {@link CommandException}. Not thread-safe.
  */
-public final class PartitionReader implements AutoCloseable {
+public final class TieredLogReader implements AutoCloseable {
 
     private final RemoteStorage storage;
     private final ListedPartition partition;
-    private final List<Lineage.Slice> slices;
+    private final List<ReconstructedLog.Slice> slices;
     private final RecordSelection selection;
     private final Runnable beforeEachBatch;
     private final TransactionOutcomes transactions;
@@ -62,10 +62,10 @@ public final class PartitionReader implements AutoCloseable {
      * @param slices the whole log, because a transaction may end after the selected range
      * @param beforeEachBatch may show progress, or throw to stop the reader
      */
-    public PartitionReader(
+    public TieredLogReader(
             RemoteStorage storage,
             ListedPartition partition,
-            List<Lineage.Slice> slices,
+            List<ReconstructedLog.Slice> slices,
             RecordSelection selection,
             Runnable beforeEachBatch) {
         this.storage = storage;

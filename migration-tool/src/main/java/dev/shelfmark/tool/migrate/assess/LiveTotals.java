@@ -16,7 +16,7 @@ import java.util.Objects;
  * @param readable how many of the finished segments end at or after the log start offset
  * @param withCustomMetadata how many of the live segments have the storage plugin's custom metadata
  */
-record PartitionTotals(
+record LiveTotals(
         PartitionKey key,
         String topic,
         long live,
@@ -27,7 +27,7 @@ record PartitionTotals(
         long withCustomMetadata,
         long customMetadataBytes) {
 
-    static PartitionTotals read(CatalogueStore store, ListedPartition partition, long logStart) {
+    static LiveTotals read(CatalogueStore store, ListedPartition partition, long logStart) {
         List<SegmentRecord> live = new ArrayList<>();
         store.read(partition.key(), new Selection.All(), live::add);
         List<SegmentRecord> finished =
@@ -39,7 +39,7 @@ record PartitionTotals(
                 .map(SegmentRecord::customMetadata)
                 .filter(Objects::nonNull)
                 .toList();
-        return new PartitionTotals(
+        return new LiveTotals(
                 partition.key(),
                 partition.topicName(),
                 live.size(),

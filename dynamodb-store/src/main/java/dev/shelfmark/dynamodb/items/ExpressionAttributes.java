@@ -12,7 +12,7 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
  * Collects the attribute names and values that a request's expressions use, because DynamoDB expects placeholders in
  * the expressions, and the names and values in separate maps.
  */
-final class Placeholders {
+final class ExpressionAttributes {
 
     private static final Pattern NAME_OR_VALUE = Pattern.compile("#([\\w-]+)|\\?");
 
