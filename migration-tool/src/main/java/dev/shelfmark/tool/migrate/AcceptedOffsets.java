@@ -25,7 +25,7 @@ final class AcceptedOffsets {
 
     /** Records the result of a search for missing offsets, which may have found none. */
     void found(List<Coverage.Gap> gaps) {
-        if (!hasLooked && MissingOffsets.count(gaps) <= limit) {
+        if (!hasLooked && Coverage.count(gaps) <= limit) {
             gaps.forEach(gap -> accepted.computeIfAbsent(gap.partition(), unused -> TreeRangeSet.create())
                     .add(offsets(gap)));
         }

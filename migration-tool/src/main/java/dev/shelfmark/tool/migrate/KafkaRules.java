@@ -24,17 +24,7 @@ import org.apache.kafka.common.acl.AclOperation;
  * without a leader, and brokers that are down.
  */
 final class KafkaRules {
-    /** Follows all advice to protect records with a topic's settings. */
-    static final String MANAGED_TOPICS = "If a tool manages the topic, change its settings there, for example in"
-            + " Strimzi's KafkaTopic, or the tool will undo the change";
-
     private static final String TOPIC = "the topic " + MetadataTopic.NAME;
-
-    /**
-     * The producer's default {@code batch.size}. A rollback fills its batches up to this size. The cutover marker is
-     * smaller.
-     */
-    private static final int BATCH_BYTES = 16_384;
 
     private final ClusterLayout layout;
     private final Goal goal;
@@ -197,9 +187,9 @@ final class KafkaRules {
 
     private List<Obstacle> settings(TopicInfo settings) {
         List<Obstacle> found = new ArrayList<>();
-        compaction(settings).ifPresent(found::add);
-        retention(settings).map(this::afterTheImport).ifPresent(found::add);
-        messageSize(settings).map(this::afterTheImport).ifPresent(found::add);
+        TopicRules.compaction(settings).ifPresent(found::add);
+        TopicRules.retention(settings).map(this::afterTheImport).ifPresent(found::add);
+        TopicRules.messageSize(settings).map(this::afterTheImport).ifPresent(found::add);
         if (settings.allowsUncleanElection()) {
             found.add(Obstacle.warning(
                     Kind.TOPIC_UNCLEAN_ELECTION,
@@ -207,42 +197,6 @@ final class KafkaRules {
                     "Set it to false for this topic"));
         }
         return found;
-    }
-
-    /**
-     * Returns an obstacle if the metadata topic is compacted. Compaction needs keys, and the records have none in the
-     * format that this build supports.
-     */
-    static Optional<Obstacle> compaction(TopicInfo settings) {
-        if (!settings.cleanupPolicy().contains("compact")) {
-            return Optional.empty();
-        }
-        return Optional.of(Obstacle.error(
-                Kind.TOPIC_COMPACTED,
-                TOPIC + " is compacted (cleanup.policy=" + settings.cleanupPolicy() + ")",
-                "If someone set this policy manually, set it to delete. If Kafka set it, the topic uses"
-                        + " a newer format (remote.log.metadata.version 1 or 2), which needs a newer Shelfmark"));
-    }
-
-    /**
-     * Returns an obstacle if the metadata topic deletes old records, which would eventually include the cutover marker.
-     */
-    static Optional<Obstacle> retention(TopicInfo settings) {
-        return MetadataTopic.whyRecordsExpire(settings)
-                .map(why -> Obstacle.error(
-                        Kind.TOPIC_RETENTION, why, MetadataTopic.RETENTION_ADVICE + ". " + MANAGED_TOPICS));
-    }
-
-    /** Returns an obstacle if the metadata topic would reject the batches that a cutover or a rollback writes. */
-    static Optional<Obstacle> messageSize(TopicInfo settings) {
-        long limit = settings.maxMessageBytes();
-        if (limit < 0 || limit >= BATCH_BYTES) {
-            return Optional.empty();
-        }
-        return Optional.of(Obstacle.error(
-                Kind.TOPIC_MESSAGE_SIZE,
-                TOPIC + " has max.message.bytes=" + limit + ", but a cutover and a rollback need " + BATCH_BYTES,
-                "Raise it with kafka-configs.sh"));
     }
 
     private List<Obstacle> otherTopics() {

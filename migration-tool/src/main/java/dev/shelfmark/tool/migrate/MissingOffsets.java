@@ -91,11 +91,7 @@ final class MissingOffsets {
 
     /** Describes missing offsets in a few words. */
     static String describe(List<Coverage.Gap> gaps) {
-        return "no segment is known for " + count(gaps) + " tiered offsets: " + Coverage.describe(gaps);
-    }
-
-    static long count(List<Coverage.Gap> gaps) {
-        return gaps.stream().mapToLong(gap -> gap.end() - gap.start() + 1).sum();
+        return "no segment is known for " + Coverage.count(gaps) + " tiered offsets: " + Coverage.describe(gaps);
     }
 
     /** Returns the obstacle that missing offsets are to a migration; see {@link #obstacle}. */
@@ -158,7 +154,7 @@ final class MissingOffsets {
                 Obstacle.Kind.MISSING_OFFSETS,
                 describe(gaps),
                 advice.apply(missing) + ". To accept the loss of all records that are listed above, first "
-                        + Coverage.GROUPS_FIRST + ". Then add --accept-missing-offsets " + count(gaps)));
+                        + Coverage.GROUPS_FIRST + ". Then add --accept-missing-offsets " + Coverage.count(gaps)));
     }
 
     /** Chooses the next step. Records on disk come first, because local retention does not wait. */
@@ -174,7 +170,7 @@ final class MissingOffsets {
                 .toList();
         if (!expiring.isEmpty()) {
             run.progress.warning("the records are safe only while the next command's settings stay in force. "
-                    + KafkaRules.MANAGED_TOPICS);
+                    + TopicRules.MANAGED_TOPICS);
             printCommands(run, expiring, "local.retention.ms=-2,local.retention.bytes=-2");
             return "First keep the records on disk with the kafka-configs.sh command above, " + RUN_AGAIN;
         }
@@ -186,7 +182,7 @@ final class MissingOffsets {
             run.progress.warning("the next command deletes the topic's tiered segments, and any replica may become the"
                     + " leader. First make sure that every follower is in sync, and as large as its leader");
             run.progress.warning("the disks will then hold the only copy, so local retention must stay suspended. "
-                    + KafkaRules.MANAGED_TOPICS);
+                    + TopicRules.MANAGED_TOPICS);
             printCommands(run, whollyOnDisk, "remote.storage.enable=false,remote.log.delete.on.disable=true");
             return "The leaders have all records of " + Obstacles.some(whollyOnDisk) + " on disk, so turn tiering off"
                     + " with the kafka-configs.sh command above, " + RUN_AGAIN + ". When you turn tiering on after the"

@@ -207,7 +207,7 @@ final class Rollback implements Switchover.Work {
         secondCopyBytes.forEach((topic, bytes) -> run.progress.warning("some records of " + topic
                 + " were uploaded twice. Without the plugin, both copies count, and Kafka deletes the oldest records"
                 + " too early. Before you remove the plugin, raise the topic's retention.bytes by " + bytes
-                + ", and leave it there until today's segments have expired. " + KafkaRules.MANAGED_TOPICS));
+                + ", and leave it there until today's segments have expired. " + TopicRules.MANAGED_TOPICS));
     }
 
     /**

@@ -31,15 +31,15 @@ final class TopicAccess {
         MetadataTopic topic = kafka.metadataTopic()
                 .orElseThrow(() -> CommandException.refused(
                         "the cluster has no topic " + MetadataTopic.NAME + " any more; run the same command again"));
-        refuse(KafkaRules.compaction(topic.settings()));
+        refuse(TopicRules.compaction(topic.settings()));
         return topic;
     }
 
     /** Fails unless the metadata topic accepts and keeps all records. Its settings may change while brokers are restarted. */
     void requireUsable() {
         TopicInfo settings = describe().settings();
-        refuse(KafkaRules.retention(settings));
-        refuse(KafkaRules.messageSize(settings));
+        refuse(TopicRules.retention(settings));
+        refuse(TopicRules.messageSize(settings));
     }
 
     /** Fails if the client's settings keep a consumer from being created. */

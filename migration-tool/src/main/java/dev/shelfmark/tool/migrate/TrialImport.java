@@ -282,7 +282,7 @@ public final class TrialImport implements AutoCloseable {
 
     /** Returns an obstacle if the imported topic does not keep all records. */
     public Optional<Obstacle> limitedRetention() {
-        return Optional.ofNullable(imported).map(MetadataTopic::settings).flatMap(KafkaRules::retention);
+        return Optional.ofNullable(imported).map(MetadataTopic::settings).flatMap(TopicRules::retention);
     }
 
     /** Returns an obstacle if the import encountered records that cannot be read. */

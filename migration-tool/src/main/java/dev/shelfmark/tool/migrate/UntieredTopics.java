@@ -76,7 +76,7 @@ final class UntieredTopics {
         if (!stale.isEmpty()) {
             withdraw();
             run.progress.warning("tiering is off for " + String.join(", ", new TreeSet<>(stale.values())) + ". "
-                    + StaleOffsets.KEEP_LOCAL_RECORDS + ". " + KafkaRules.MANAGED_TOPICS);
+                    + StaleOffsets.KEEP_LOCAL_RECORDS + ". " + TopicRules.MANAGED_TOPICS);
         }
         withLeftovers.forEach(
                 topic -> run.progress.warning("after the migration, " + StaleOffsets.leaveTieringOff(topic)));

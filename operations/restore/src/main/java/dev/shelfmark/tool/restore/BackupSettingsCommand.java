@@ -5,6 +5,7 @@ import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.ConfigOption;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Acls;
@@ -312,8 +313,7 @@ public final class BackupSettingsCommand implements Runnable {
         Set<TopicPartition> leaderless = new LinkedHashSet<>(before.leaderless());
         leaderless.addAll(OffsetsTopic.describe(kafka).leaderless());
         if (!leaderless.isEmpty()) {
-            reportMissing(
-                    "any groups that are stored in " + Planner.listSome(leaderless) + ", because there is no leader");
+            reportMissing("any groups that are stored in " + Formats.some(leaderless) + ", because there is no leader");
         }
         if (before.isHidden()) {
             err().warning("this login may not describe " + OffsetsTopic.NAME
@@ -327,7 +327,7 @@ public final class BackupSettingsCommand implements Runnable {
                 .toList();
         if (!shareGroups.isEmpty()) {
             err().warning("share groups are not saved, so after a restore they would skip the restored records: "
-                    + Planner.listSome(shareGroups) + " (docs/guides/restore.md#what-comes-back)");
+                    + Formats.some(shareGroups) + " (docs/guides/restore.md#what-comes-back)");
         }
         return listed.stream()
                 .filter(isShare.negate())

@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.restore;
 
 import dev.shelfmark.tool.support.cli.ConfigFile;
+import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.nio.file.Path;
 import java.util.List;
@@ -83,7 +84,7 @@ record Node(String file, Map<String, String> settings) {
             controllers.forEach(servers::remove);
             throw CommandException.usage(file
                     + ": controller.quorum.bootstrap.servers lists more controllers than --nodes does. For each of "
-                    + Planner.listSome(servers)
+                    + Formats.some(servers)
                     + ", either add its file or, if it should not be a voter, remove it from this copy of the file");
         }
     }

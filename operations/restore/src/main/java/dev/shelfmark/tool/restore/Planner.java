@@ -234,7 +234,7 @@ final class Planner {
         Set<String> unknown = new TreeSet<>(namesOrIds);
         sources.values().forEach(source -> unknown.removeAll(List.of(source.name, source.id)));
         if (!unknown.isEmpty()) {
-            throw CommandException.usage(option + ": the cluster has no topic " + listSome(unknown));
+            throw CommandException.usage(option + ": the cluster has no topic " + Formats.some(unknown));
         }
     }
 
@@ -416,12 +416,7 @@ final class Planner {
     /** Returns what the plan assumes or leaves out, one line for each cause. */
     private List<String> notes() {
         return notes.entrySet().stream()
-                .map(note -> note.getKey() + ": " + listSome(note.getValue()))
+                .map(note -> note.getKey() + ": " + Formats.some(note.getValue()))
                 .toList();
-    }
-
-    /** Names the first ten items, and counts the others. */
-    static String listSome(Collection<?> items) {
-        return Formats.some(items, 10);
     }
 }

@@ -54,7 +54,7 @@ public final class RestoreClusterCommand extends ToolCommand {
             Column.of("topic", row -> row.partition().topic()),
             Column.of("topicId", row -> row.partition().topicId(), Form.WIDE),
             Column.of("partition", row -> row.partition().number()),
-            Column.of("replicas", row -> Planner.listSome(row.partition().replicas())),
+            Column.of("replicas", row -> Formats.some(row.partition().replicas())),
             Column.of("startOffset", row -> row.partition().log().start()),
             Column.of("nextOffset", row -> row.partition().log().end()),
             Column.of("segments", row -> row.partition().log().segments(), Form.COUNT),
@@ -202,7 +202,7 @@ public final class RestoreClusterCommand extends ToolCommand {
                 .toList();
         if (!backup.acls().isEmpty() && !open.isEmpty()) {
             throw CommandException.usage("the backup has ACLs, but authorizer.class.name is not set in "
-                    + Planner.listSome(open) + ", so they would not be enforced. Set it in each node's real file as"
+                    + Formats.some(open) + ", so they would not be enforced. Set it in each node's real file as"
                     + " well as in your copy. To restore without ACLs, use a copy of the backup with \"acls\": []");
         }
     }
@@ -282,16 +282,16 @@ public final class RestoreClusterCommand extends ToolCommand {
         proposal.notes().forEach(err()::println);
         List<TopicPartition> unknownStarts = backup.unknownStarts(plan);
         if (!unknownStarts.isEmpty()) {
-            err().warning("the backup may lack the log start offset of " + Planner.listSome(unknownStarts)
+            err().warning("the backup may lack the log start offset of " + Formats.some(unknownStarts)
                     + ", so a restored log can start too early, and bring back deleted records that are still in the"
                     + " bucket (docs/guides/restore.md#choose-between-the-two-files)");
         }
         if (!proposal.gaps().isEmpty()) {
             err().println("gaps at which a consumer by default skips to the end of the log: "
-                    + Planner.listSome(proposal.gaps()));
+                    + Formats.some(proposal.gaps()));
         }
         if (!proposal.missingStarts().isEmpty()) {
-            err().println("missing before the first readable segment: " + Planner.listSome(proposal.missingStarts()));
+            err().println("missing before the first readable segment: " + Formats.some(proposal.missingStarts()));
         }
     }
 

@@ -130,7 +130,7 @@ public final class RestoreFinishCommand extends ToolCommand {
     private RestoredCluster withoutDeletedTopics(RestoredCluster cluster) {
         Set<String> deleted = cluster.findMissingTopics();
         if (!deleted.isEmpty()) {
-            report("skipped, because they were deleted or are hidden from this login: " + Planner.listSome(deleted));
+            report("skipped, because they were deleted or are hidden from this login: " + Formats.some(deleted));
         }
         return cluster.without(deleted);
     }
@@ -202,8 +202,7 @@ public final class RestoreFinishCommand extends ToolCommand {
                 changes.stream().filter(change -> !change.toSet().isEmpty()).toList();
         for (RetentionChange change : limiting) {
             RetentionChange.Expiry expiry = catalogue.forecast(plan.clusterId(), change);
-            report(change.topic().name() + ": "
-                    + Planner.listSome(change.toSet().entrySet()) + " " + expiry.describe());
+            report(change.topic().name() + ": " + Formats.some(change.toSet().entrySet()) + " " + expiry.describe());
         }
         if (resumeRetention) {
             cluster.resumeRetention(changes);
@@ -218,13 +217,13 @@ public final class RestoreFinishCommand extends ToolCommand {
         for (RetentionChange change : all) {
             if (!change.toKeep().isEmpty()) {
                 report(change.topic().name() + ": keeps "
-                        + Planner.listSome(change.toKeep().entrySet()) + ", which was set after the restore");
+                        + Formats.some(change.toKeep().entrySet()) + ", which was set after the restore");
             } else if (change.topic().retention().isEmpty()) {
                 notSaved.add(change.topic().name());
             }
         }
         if (!notSaved.isEmpty()) {
-            report("no retention was saved, so nothing is deleted until you set it for " + Planner.listSome(notSaved));
+            report("no retention was saved, so nothing is deleted until you set it for " + Formats.some(notSaved));
         }
     }
 
@@ -236,7 +235,7 @@ public final class RestoreFinishCommand extends ToolCommand {
         Set<String> unknown = new TreeSet<>(keepRetention);
         plan.topics().forEach(topic -> unknown.remove(topic.name()));
         if (!unknown.isEmpty()) {
-            throw CommandException.usage("--keep-retention: the restore has no topic " + Planner.listSome(unknown));
+            throw CommandException.usage("--keep-retention: the restore has no topic " + Formats.some(unknown));
         }
     }
 

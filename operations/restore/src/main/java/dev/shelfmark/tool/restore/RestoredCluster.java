@@ -111,7 +111,7 @@ final class RestoredCluster {
     void requireAllTopics() {
         Set<String> missing = findMissingTopics();
         if (!missing.isEmpty()) {
-            throw CommandException.refused("the cluster lacks the topics " + Planner.listSome(missing)
+            throw CommandException.refused("the cluster lacks the topics " + Formats.some(missing)
                     + ". Unless they were deleted or are hidden from this login, a controller did not start from its restored directory"
                     + START_AGAIN);
         }
@@ -139,7 +139,7 @@ final class RestoredCluster {
      */
     private CommandException noLeader(List<Plan.Partition> partitions) {
         String noLeader = "no broker leads "
-                + Planner.listSome(partitions.stream().map(Plan.Partition::name).toList());
+                + Formats.some(partitions.stream().map(Plan.Partition::name).toList());
         Set<Integer> absent = new TreeSet<>();
         partitions.forEach(partition -> absent.addAll(partition.replicas()));
         absent.removeAll(runningBrokers());
@@ -149,11 +149,10 @@ final class RestoredCluster {
                             + " last was formatted, had incomplete directories, or could not register at its first start"
                             + START_AGAIN);
         }
-        return CommandException.refused(
-                noLeader + ", because these brokers are not running: " + Planner.listSome(absent)
-                        + ". Start them from their restored directories. If you cannot, elect other replicas with"
-                        + " 'kafka-leader-election.sh --election-type unclean --all-topic-partitions'. Then"
-                        + " run this again");
+        return CommandException.refused(noLeader + ", because these brokers are not running: " + Formats.some(absent)
+                + ". Start them from their restored directories. If you cannot, elect other replicas with"
+                + " 'kafka-leader-election.sh --election-type unclean --all-topic-partitions'. Then"
+                + " run this again");
     }
 
     private List<Integer> runningBrokers() {
@@ -233,7 +232,7 @@ final class RestoredCluster {
             }
         }
         if (!wrong.isEmpty()) {
-            throw CommandException.refused("the leaders of " + Planner.listSome(wrong)
+            throw CommandException.refused("the leaders of " + Formats.some(wrong)
                     + " lack their restored logs and would delete the tiered segments, so tiered storage"
                     + " remains paused" + START_AGAIN);
         }
@@ -356,7 +355,7 @@ final class RestoredCluster {
         while (!waiting.isEmpty()) {
             if (deadline.passed()) {
                 throw CommandException.kafka(
-                        "the brokers did not return any tiered records of " + Planner.listSome(waiting.keySet())
+                        "the brokers did not return any tiered records of " + Formats.some(waiting.keySet())
                                 + ". Look for the reason in their logs, check their access to the catalogue and the"
                                 + " bucket, and run this again",
                         null);

@@ -58,6 +58,11 @@ public final class Coverage {
         }
     }
 
+    /** Returns how many offsets the gaps have together. */
+    public static long count(List<Gap> gaps) {
+        return gaps.stream().mapToLong(gap -> gap.end() - gap.start() + 1).sum();
+    }
+
     private Coverage() {}
 
     /**

@@ -50,6 +50,11 @@ public final class Formats {
         return things.size() > most ? first + " and " + count((long) things.size() - most) + " more" : first;
     }
 
+    /** Lists the first ten things, and counts the others. */
+    public static String some(Collection<?> things) {
+        return some(things, 10);
+    }
+
     /** Formats an instant as {@code 2026-05-03 10:15:00 UTC}. */
     public static String time(Instant instant) {
         return TIME.format(instant) + " UTC";
