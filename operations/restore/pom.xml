@@ -21,7 +21,13 @@
   <dependencies>
     <dependency>
       <groupId>dev.shelfmark</groupId>
+      <artifactId>shelfmark-support</artifactId>
+    </dependency>
+    <!-- The tests run "check" on what they have restored. -->
+    <dependency>
+      <groupId>dev.shelfmark</groupId>
       <artifactId>shelfmark-checks</artifactId>
+      <scope>test</scope>
     </dependency>
 
     <!-- For NodeWriter, which runs on the jars of the operator's Kafka. -->

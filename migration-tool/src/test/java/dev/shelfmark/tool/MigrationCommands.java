@@ -1,12 +1,12 @@
 package dev.shelfmark.tool;
 
+import dev.shelfmark.tool.assess.AssessCommand;
+import dev.shelfmark.tool.assess.MetadataTopicCopy;
 import dev.shelfmark.tool.migrate.MigrateCommand;
-import dev.shelfmark.tool.migrate.RollbackCommand;
-import dev.shelfmark.tool.migrate.assess.AssessCommand;
-import dev.shelfmark.tool.migrate.assess.MetadataTopicCopy;
-import dev.shelfmark.tool.migrate.setup.InitCommand;
-import dev.shelfmark.tool.migrate.setup.StateCommand;
-import dev.shelfmark.tool.migrate.setup.UpgradeSchemaCommand;
+import dev.shelfmark.tool.rollback.RollbackCommand;
+import dev.shelfmark.tool.setup.InitCommand;
+import dev.shelfmark.tool.setup.StateCommand;
+import dev.shelfmark.tool.setup.UpgradeSchemaCommand;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.cli.TopicCopy;
 import dev.shelfmark.tool.support.console.ProgressDisplay;

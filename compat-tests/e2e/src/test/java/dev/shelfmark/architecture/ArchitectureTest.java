@@ -30,6 +30,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * The rules about dependencies that Maven's modules cannot enforce. If a rule fails, move the
@@ -278,18 +280,41 @@ final class ArchitectureTest {
 
     @Test
     void thePackagesOfTheChecksUseOnlyThoseBelowThem() {
-        requireLayers("support", "storage", "check", "monitor", "audit", "repair");
+        requireLayers("support", "storage", "check");
+    }
+
+    /** The table says which other commands' packages a command may use, besides those that all commands share. */
+    @ParameterizedTest
+    @CsvSource({
+        "explain, check",
+        "inspect, ''",
+        "dump, ''",
+        "report, check",
+        "monitor, check",
+        "repair, check",
+        "clean, check",
+        "backup, restore.files",
+        "restore, backup",
+        "setup, migrate.shared migrate.strimzi",
+        "migrate, check setup",
+        "rollback, check migrate",
+        "assess, check migrate"
+    })
+    void aCommandUsesOnlyTheCommandsThatItBuildsOn(String command, String others) {
+        requireOnly(command, Stream.concat(Stream.of("support", "storage"), Stream.of(others.split(" "))));
     }
 
     @Test
-    void nothingButTheEntryPointUsesRepair() {
-        noClasses()
-                .that()
-                .resideOutsideOfPackages("dev.shelfmark.tool", "dev.shelfmark.tool.repair..")
-                .should()
-                .dependOnClassesThat()
-                .resideInAPackage("dev.shelfmark.tool.repair..")
-                .check(PRODUCT);
+    void theStepsOfAMigrationUseOnlyThoseBeforeThem() {
+        List<String> steps =
+                List.of("shared", "strimzi", "importer", "run", "brokerfile", "comparison", "preflight", "switchover");
+        for (int step = 0; step < steps.size(); step++) {
+            requireOnly(
+                    "migrate." + steps.get(step),
+                    Stream.concat(
+                            Stream.of("support", "storage", "check"),
+                            steps.stream().limit(step).map(name -> "migrate." + name)));
+        }
     }
 
     @Test
@@ -303,7 +328,11 @@ final class ArchitectureTest {
                 .filteredOn(method -> resideInAnyPackage(
                                 "dev.shelfmark.tool.check..",
                                 "dev.shelfmark.tool.monitor..",
-                                "dev.shelfmark.tool.audit..",
+                                "dev.shelfmark.tool.explain..",
+                                "dev.shelfmark.tool.inspect..",
+                                "dev.shelfmark.tool.dump..",
+                                "dev.shelfmark.tool.report..",
+                                "dev.shelfmark.tool.support.listing..",
                                 AUDIT_MODULE)
                         .test(method.getOwner()))
                 .isEmpty();
@@ -336,22 +365,28 @@ final class ArchitectureTest {
                 "support.kafka",
                 "support.cluster",
                 "support.cli",
+                "support.listing",
                 "storage.reader",
                 "storage.bucket");
     }
 
     private static void requireLayers(String... fromTheBottom) {
-        List<String> upwards = Stream.of(fromTheBottom)
-                .map(name -> "dev.shelfmark.tool." + name + "..")
-                .toList();
-        for (int layer = 0; layer < upwards.size(); layer++) {
-            String[] allowed = upwards.subList(0, layer + 1).toArray(String[]::new);
-            noClasses()
-                    .that()
-                    .resideInAPackage(upwards.get(layer))
-                    .should()
-                    .dependOnClassesThat(resideInAnyPackage(TOOL).and(resideOutsideOfPackages(allowed)))
-                    .check(PRODUCT);
+        for (int layer = 0; layer < fromTheBottom.length; layer++) {
+            requireOnly(fromTheBottom[layer], Stream.of(fromTheBottom).limit(layer));
         }
+    }
+
+    /** Requires that a package of the tool uses only itself and the given packages of the tool. */
+    private static void requireOnly(String name, Stream<String> others) {
+        String[] allowed = Stream.concat(Stream.of(name), others)
+                .filter(other -> !other.isEmpty())
+                .map(other -> "dev.shelfmark.tool." + other + "..")
+                .toArray(String[]::new);
+        noClasses()
+                .that()
+                .resideInAPackage(allowed[0])
+                .should()
+                .dependOnClassesThat(resideInAnyPackage(TOOL).and(resideOutsideOfPackages(allowed)))
+                .check(PRODUCT);
     }
 }

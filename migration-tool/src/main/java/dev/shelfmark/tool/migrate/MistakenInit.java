@@ -6,6 +6,7 @@ import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.migrate.run.Migration;
 import dev.shelfmark.tool.migrate.shared.Obstacles;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.util.List;

@@ -1,6 +1,6 @@
 /**
- * The commands that move a cluster from Kafka's metadata topic to the catalogue and back. {@code Cutover} and
- * {@code Rollback} copy the metadata to the new side, and {@code Switchover} then moves the brokers there.
+ * {@code migrate}: moves a cluster from Kafka's metadata topic to the catalogue. The subpackages are its steps, most
+ * of which {@code rollback} and {@code assess} use too.
  */
 @NullMarked
 package dev.shelfmark.tool.migrate;

@@ -17,9 +17,12 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore.Database;
+import dev.shelfmark.tool.migrate.comparison.Verification;
 import dev.shelfmark.tool.migrate.importer.EventDecoder;
 import dev.shelfmark.tool.migrate.importer.SkippedEvents;
 import dev.shelfmark.tool.migrate.importer.TopicImport;
+import dev.shelfmark.tool.migrate.run.Migration;
+import dev.shelfmark.tool.migrate.run.MigrationOptions;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
@@ -52,7 +55,7 @@ public final class ImportFixture {
     public final CatalogueStore store;
 
     /** The steps by which the imports have advanced their progress bar. */
-    final List<Long> progress = new ArrayList<>();
+    public final List<Long> progress = new ArrayList<>();
 
     private final MemoryBrokers brokers;
     private final Path directory;
@@ -63,7 +66,7 @@ public final class ImportFixture {
     }
 
     /** Imports into an empty store that has its schema. */
-    ImportFixture(MemoryBrokers brokers, Path directory, CatalogueStore store) {
+    public ImportFixture(MemoryBrokers brokers, Path directory, CatalogueStore store) {
         this.brokers = brokers;
         this.directory = directory;
         this.store = store;
@@ -71,12 +74,12 @@ public final class ImportFixture {
                 .putCluster(new ClusterRecord(CLUSTER, ClusterState.IMPORTING, 1, Instant.EPOCH, "test", ""));
     }
 
-    static CatalogueStore storeInMemory() {
+    public static CatalogueStore storeInMemory() {
         return new InMemoryCatalogueStore(new Database(Clock.systemUTC()), Retention.NONE, StoreListener.NONE);
     }
 
     /** All that is kept of a partition. Only the order of versions matters, so each is replaced with its rank. */
-    record Kept(PartitionSummary summary, List<SegmentRecord> segments) {
+    public record Kept(PartitionSummary summary, List<SegmentRecord> segments) {
 
         static Kept of(PartitionSummary summary, List<SegmentRecord> segments) {
             TreeSet<Long> versions = new TreeSet<>(List.of(0L));
@@ -100,7 +103,7 @@ public final class ImportFixture {
     }
 
     /** Imports up to the end of what the topic is said to hold. Returns what was skipped. */
-    List<String> run(MetadataTopic topic, int window, UnaryOperator<BulkLoader> wrapped) {
+    public List<String> run(MetadataTopic topic, int window, UnaryOperator<BulkLoader> wrapped) {
         try (BulkLoader loader = claim();
                 MetadataReader reader = brokers.reader()) {
             SkippedEvents skipped = new SkippedEvents(directory.resolve("skipped.jsonl"));
@@ -111,11 +114,11 @@ public final class ImportFixture {
         }
     }
 
-    List<String> runAll(int window) {
+    public List<String> runAll(int window) {
         return run(brokers.upTo(Long.MAX_VALUE), window, UnaryOperator.identity());
     }
 
-    Migration migration(MemoryBrokers kafka) {
+    public Migration migration(MemoryBrokers kafka) {
         return new Migration(
                 kafka,
                 store,
@@ -133,18 +136,18 @@ public final class ImportFixture {
                         Optional.empty()));
     }
 
-    Verification verification(MemoryBrokers kafka) {
+    public Verification verification(MemoryBrokers kafka) {
         return new Verification(migration(kafka), STRICT, () -> {});
     }
 
     /** Fails unless Kafka's cache of the topic answers as the catalogue does. */
-    String verify() {
+    public String verify() {
         Verification verification = verification(brokers);
         verification.compareAll(brokers.upTo(Long.MAX_VALUE));
         return verification.result("");
     }
 
-    Map<PartitionKey, Kept> kept(List<TopicIdPartition> partitions) {
+    public Map<PartitionKey, Kept> kept(List<TopicIdPartition> partitions) {
         Map<PartitionKey, Kept> all = new HashMap<>();
         for (TopicIdPartition partition : partitions) {
             PartitionKey key = KafkaMapping.key(CLUSTER, partition);

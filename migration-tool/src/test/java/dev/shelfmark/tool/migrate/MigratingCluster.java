@@ -27,18 +27,18 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** A cluster in memory with a history in its topic, and three brokers with the plugin that only acknowledge. */
 @Execution(ExecutionMode.CONCURRENT)
 @Timeout(180)
-abstract class MigratingCluster {
-    final Shell shell;
-    final RandomHistory history;
+public abstract class MigratingCluster {
+    public final Shell shell;
+    public final RandomHistory history;
     final Path skipped;
 
     @AutoClose
-    final BridgedBrokers brokers;
+    public final BridgedBrokers brokers;
 
-    String deadline = "60";
-    String minutes = "2";
+    public String deadline = "60";
+    public String minutes = "2";
 
-    MigratingCluster(Path directory) throws IOException {
+    public MigratingCluster(Path directory) throws IOException {
         skipped = directory.resolve("skipped");
         shell = new Shell(directory);
         history =
@@ -51,11 +51,11 @@ abstract class MigratingCluster {
     /** Ends a command without any of its handlers. */
     static final class Killed extends Error {}
 
-    Result migrate(String... more) {
+    public Result migrate(String... more) {
         return run("migrate --skipped-events " + skipped, more);
     }
 
-    Result rollback(String... more) {
+    public Result rollback(String... more) {
         return run("rollback", more);
     }
 
@@ -69,7 +69,7 @@ abstract class MigratingCluster {
                 more);
     }
 
-    ClusterRecord now() {
+    public ClusterRecord now() {
         return shell.provider.database.clusters().get(0);
     }
 
@@ -80,7 +80,7 @@ abstract class MigratingCluster {
     }
 
     /** Runs an action once, before the command's n-th change of the topic in a state. */
-    void atChange(ClusterState state, int n, Runnable action) {
+    public void atChange(ClusterState state, int n, Runnable action) {
         AtomicInteger changes = new AtomicInteger();
         shell.brokers.onChange = () -> {
             if (now().state() == state && changes.incrementAndGet() == n) {
@@ -89,7 +89,7 @@ abstract class MigratingCluster {
         };
     }
 
-    void killAtChange(ClusterState state, int n, Runnable command) {
+    public void killAtChange(ClusterState state, int n, Runnable command) {
         atChange(state, n, () -> {
             throw new Killed();
         });
@@ -97,7 +97,7 @@ abstract class MigratingCluster {
     }
 
     /** The metadata partitions that Kafka's own manager cannot read to their end. */
-    Set<Integer> marked() {
+    public Set<Integer> marked() {
         Set<Integer> marked = new TreeSet<>();
         EventDecoder decoder = new EventDecoder(unreadable -> {
             marked.add(unreadable.partition());
@@ -108,12 +108,12 @@ abstract class MigratingCluster {
     }
 
     /** Tiers a segment by the catalogue. */
-    void tier() {
+    public void tier() {
         Tampering.withSegment(
                 shell.provider.database, Shell.CLUSTER, history.partitions().get(0));
     }
 
-    void assertUntouched() {
+    public void assertUntouched() {
         assertThat(now().state()).isEqualTo(ClusterState.IMPORTING);
         assertThat(now().revision()).isEqualTo(1);
         assertThat(marked()).isEmpty();

@@ -22,7 +22,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
  * A history as brokers, and accidents, write it: overlaps, several and empty leader epochs, repeats, finishes out of order, dangling
  * starts, deletions repeated and late, updates without a start, illegal transitions, tombstones.
  */
-final class RandomHistory {
+public final class RandomHistory {
 
     private static final List<RemoteLogSegmentState> UPDATES = List.of(
             RemoteLogSegmentState.COPY_SEGMENT_FINISHED,
@@ -37,7 +37,7 @@ final class RandomHistory {
     private boolean repeatsAdds = true;
     private boolean overlaps = true;
 
-    RandomHistory(long seed, MemoryBrokers brokers, int topics, int partitionsPerTopic) {
+    public RandomHistory(long seed, MemoryBrokers brokers, int topics, int partitionsPerTopic) {
         this.random = new Random(seed);
         this.brokers = brokers;
         for (int topic = 0; topic < topics; topic++) {
@@ -49,7 +49,7 @@ final class RandomHistory {
     }
 
     /** From now on no segment is added twice, which sets it back to its beginning; no broker does so. */
-    RandomHistory withoutRepeatedAdds() {
+    public RandomHistory withoutRepeatedAdds() {
         repeatsAdds = false;
         return this;
     }
@@ -60,11 +60,11 @@ final class RandomHistory {
         return this;
     }
 
-    List<TopicIdPartition> partitions() {
+    public List<TopicIdPartition> partitions() {
         return partitions;
     }
 
-    void write(int events) {
+    public void write(int events) {
         for (int i = 0; i < events; i++) {
             TopicIdPartition partition = partitions.get(random.nextInt(partitions.size()));
             List<RemoteLogSegmentMetadata> known = segments.computeIfAbsent(partition, unused -> new ArrayList<>());

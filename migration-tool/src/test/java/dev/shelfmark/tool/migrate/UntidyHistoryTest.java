@@ -15,6 +15,7 @@ import dev.shelfmark.tool.BridgedBrokers;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
 import dev.shelfmark.tool.check.TieredCluster;
+import dev.shelfmark.tool.migrate.brokerfile.TrustedFilesTest;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.OffsetKind;
 import dev.shelfmark.tool.support.kafka.PartitionLog;

@@ -1,15 +1,15 @@
 package dev.shelfmark.tool;
 
-import dev.shelfmark.tool.audit.ExplainCommand;
-import dev.shelfmark.tool.audit.HistoryCommand;
-import dev.shelfmark.tool.audit.SegmentsCommand;
-import dev.shelfmark.tool.audit.TopicsCommand;
-import dev.shelfmark.tool.audit.dump.DumpCommand;
-import dev.shelfmark.tool.audit.report.ReportCommand;
 import dev.shelfmark.tool.check.CheckCommand;
+import dev.shelfmark.tool.clean.CleanCommand;
+import dev.shelfmark.tool.dump.DumpCommand;
+import dev.shelfmark.tool.explain.ExplainCommand;
+import dev.shelfmark.tool.inspect.HistoryCommand;
+import dev.shelfmark.tool.inspect.SegmentsCommand;
+import dev.shelfmark.tool.inspect.TopicsCommand;
 import dev.shelfmark.tool.monitor.MonitorCommand;
-import dev.shelfmark.tool.repair.CleanCommand;
 import dev.shelfmark.tool.repair.RepairCommand;
+import dev.shelfmark.tool.report.ReportCommand;
 import java.util.List;
 
 /** The commands of this module. */

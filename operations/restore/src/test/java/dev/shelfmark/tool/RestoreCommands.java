@@ -1,7 +1,7 @@
 package dev.shelfmark.tool;
 
+import dev.shelfmark.tool.backup.BackupSettingsCommand;
 import dev.shelfmark.tool.check.CheckCommand;
-import dev.shelfmark.tool.restore.BackupSettingsCommand;
 import dev.shelfmark.tool.restore.RestoreCommand;
 import java.util.List;
 

@@ -1,9 +1,6 @@
 /**
- * {@code repair} changes rows, and {@code clean} deletes objects. Both act on the findings of
- * {@link dev.shelfmark.tool.check.run.ConsistencyChecker}.
- *
- * <p>{@code RepairPolicy} decides which rows are changed, and only {@code RepairExecutor} changes them. The checker's
- * {@code OrphanRules} decide which objects may be deleted, and only {@code ObjectDeleter} deletes them.
+ * {@code repair}: changes rows, according to the findings of the checker. {@code RepairPolicy} decides which rows are
+ * changed, and only {@code RepairExecutor} changes them.
  */
 @NullMarked
 package dev.shelfmark.tool.repair;

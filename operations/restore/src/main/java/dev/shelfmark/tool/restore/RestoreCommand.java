@@ -1,5 +1,7 @@
 package dev.shelfmark.tool.restore;
 
+import dev.shelfmark.tool.restore.cluster.RestoreClusterCommand;
+import dev.shelfmark.tool.restore.finish.RestoreFinishCommand;
 import dev.shelfmark.tool.restore.topic.RestoreTopicCommand;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.util.concurrent.Callable;

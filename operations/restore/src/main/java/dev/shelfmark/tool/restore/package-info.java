@@ -1,8 +1,4 @@
-/**
- * Restores a Kafka cluster that has lost all its disks. The new cluster starts with the old topic ids and leader
- * epochs, and with empty local logs that begin where the tiered segments end, so Kafka treats those segments as its
- * own.
- */
+/** {@code restore}: brings back a lost cluster or a deleted topic. Each subcommand has a package of its own. */
 @NullMarked
 package dev.shelfmark.tool.restore;
 

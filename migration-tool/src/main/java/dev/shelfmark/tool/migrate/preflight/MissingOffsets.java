@@ -1,0 +1,253 @@
+package dev.shelfmark.tool.migrate.preflight;
+
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
+import dev.shelfmark.store.StoreException;
+import dev.shelfmark.tool.check.BucketComparison;
+import dev.shelfmark.tool.migrate.comparison.PartitionSets;
+import dev.shelfmark.tool.migrate.preflight.MissingRecords.Part;
+import dev.shelfmark.tool.migrate.preflight.MissingRecords.Place;
+import dev.shelfmark.tool.migrate.run.Migration;
+import dev.shelfmark.tool.migrate.run.TopicRules;
+import dev.shelfmark.tool.migrate.shared.Obstacle;
+import dev.shelfmark.tool.migrate.shared.Obstacles;
+import dev.shelfmark.tool.support.cluster.Coverage;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.ClusterLayout;
+import dev.shelfmark.tool.support.kafka.LogRange;
+import dev.shelfmark.tool.support.kafka.PartitionLog;
+import dev.shelfmark.tool.support.kafka.TieredOffsets;
+import dev.shelfmark.tool.support.kafka.TopicInfo;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/** Finds offsets that brokers count as tiered, but for which the catalogue has no segment, and says what to do. */
+public final class MissingOffsets {
+    private static final String RUN_AGAIN = "and then run this command again";
+    private static final String RUN_CHECK = "Run 'shelfmark check' with the bucket to see how to save the records";
+
+    private MissingOffsets() {}
+
+    /**
+     * Returns the missing offsets.
+     *
+     * @param catchUp imports what brokers have tiered in the meantime. Offsets count as missing only if they are
+     *     missing both before and after it runs
+     */
+    static List<Coverage.Gap> find(Migration run, Runnable catchUp) {
+        return find(run, catchUp, all -> true);
+    }
+
+    /** Like {@link #find(Migration, Runnable)}, but only in the wanted partitions, whose leaders must all answer. */
+    public static List<Coverage.Gap> find(Migration run, Runnable catchUp, Predicate<TopicIdPartition> wanted) {
+        Map<TopicIdPartition, Long> lastMissing = new HashMap<>();
+        gaps(run, wanted).forEach(gap -> lastMissing.merge(gap.partition(), gap.end(), Math::max));
+        if (lastMissing.isEmpty()) {
+            return List.of();
+        }
+        catchUp.run();
+        return gaps(run, wanted).stream()
+                .filter(gap -> gap.start() <= lastMissing.getOrDefault(gap.partition(), -1L))
+                .toList();
+    }
+
+    /**
+     * A leader that does not copy knows no tiered offset. When it begins to copy, it takes the partition's highest
+     * offset for tiered, so that offset counts too.
+     */
+    private static List<Coverage.Gap> gaps(Migration run, Predicate<TopicIdPartition> wanted) {
+        Map<TopicIdPartition, TieredOffsets> tiered = new HashMap<>(run.kafka.tieredOffsets(wanted));
+        Map<PartitionKey, TopicIdPartition> unknown = new HashMap<>();
+        tiered.forEach((partition, offsets) -> {
+            if (offsets.latestTiered() < 0) {
+                unknown.put(run.key(partition), partition);
+            }
+        });
+        Map<PartitionKey, PartitionSummary> summaries =
+                new PartitionSets(run.store, run.cancellation::check).summaries(List.copyOf(unknown.keySet()));
+        summaries.values().removeIf(summary -> summary.highestOffsets().isEmpty());
+        unknown.keySet().retainAll(summaries.keySet());
+        Set<TopicPartition> names =
+                unknown.values().stream().map(TopicIdPartition::topicPartition).collect(Collectors.toSet());
+        Map<TopicPartition, LogRange> logs = names.isEmpty() ? Map.of() : run.kafka.logRanges(names);
+        unknown.forEach((key, partition) -> tiered.computeIfPresent(
+                partition,
+                (same, offsets) -> Coverage.expectedBy(
+                        offsets,
+                        Objects.requireNonNull(summaries.get(key)),
+                        logs.getOrDefault(partition.topicPartition(), LogRange.UNKNOWN))));
+        return Coverage.gaps(run.kafka, run.store, tiered);
+    }
+
+    /** Describes missing offsets in a few words. */
+    public static String describe(List<Coverage.Gap> gaps) {
+        return "no segment is known for " + Coverage.count(gaps) + " tiered offsets: " + Coverage.describe(gaps);
+    }
+
+    /** Returns the obstacle that missing offsets are to a migration; see {@link #obstacle}. */
+    public static Optional<Obstacle> beforeMigration(
+            Migration run, Runnable catchUp, Supplier<@Nullable BucketComparison> bucket) {
+        return obstacle(
+                run, find(run, catchUp), bucket, missing -> "Do not restart any broker yet. " + advise(run, missing));
+    }
+
+    /** Returns the obstacle that missing offsets are to a rollback; see {@link #obstacle}. */
+    static Optional<Obstacle> beforeRollback(Migration run) {
+        return obstacle(run, find(run, () -> {}), () -> null, missing -> RUN_CHECK);
+    }
+
+    /**
+     * Fails if offsets have gone missing since the last look, for example because a topic's tiering came back
+     * before the cutover could make it safe. The cutover has happened, so a look that fails is only a warning.
+     */
+    public static void requireNoneAfterCutover(Migration run) {
+        run.cancellation.endIn(run.options.deadline());
+        List<Coverage.Gap> gaps = List.of();
+        try {
+            gaps = find(run, () -> {}).stream()
+                    .filter(gap -> !run.acceptedLoss.covers(gap))
+                    .toList();
+        } catch (CommandException | StoreException e) {
+            run.progress.warning("could not look for missing offsets after the cutover, so run 'shelfmark check': "
+                    + e.getMessage());
+        }
+        if (!gaps.isEmpty()) {
+            throw CommandException.refused("the cutover is complete, so every broker needs the plugin. However, "
+                    + describe(gaps) + ". Do not restart any broker yet. " + RUN_CHECK);
+        }
+    }
+
+    /**
+     * Prints where each of the missing records is, so that the operator knows what accepting the loss would mean.
+     * Returns a warning if the operator has accepted them all, an error if not, or empty if none are missing.
+     */
+    private static Optional<Obstacle> obstacle(
+            Migration run,
+            List<Coverage.Gap> gaps,
+            Supplier<@Nullable BucketComparison> bucket,
+            Function<MissingRecords, String> advice) {
+        run.acceptedLoss.found(gaps);
+        if (gaps.isEmpty()) {
+            return Optional.empty();
+        }
+        boolean isAccepted = gaps.stream().allMatch(run.acceptedLoss::covers);
+        // Listing a bucket takes long, and a cutover that continues must end before its deadline.
+        MissingRecords missing = new MissingRecords(run, gaps, isAccepted ? () -> null : bucket);
+        missing.parts().forEach(part -> run.progress.warning(part.toString()));
+        if (isAccepted) {
+            return Optional.of(Obstacle.warning(
+                    Obstacle.Kind.MISSING_OFFSETS,
+                    describe(gaps),
+                    "You have accepted their loss with --accept-missing-offsets"));
+        }
+        return Optional.of(Obstacle.error(
+                Obstacle.Kind.MISSING_OFFSETS,
+                describe(gaps),
+                advice.apply(missing) + ". To accept the loss of all records that are listed above, first "
+                        + Coverage.GROUPS_FIRST + ". Then add --accept-missing-offsets " + Coverage.count(gaps)));
+    }
+
+    /** Chooses the next step. Records on disk come first, because local retention does not wait. */
+    private static String advise(Migration run, MissingRecords missing) {
+        List<Part> parts = missing.parts();
+        List<String> onDisk = parts.stream()
+                .filter(part -> part.place() == Place.DISK)
+                .map(part -> part.partition().topic())
+                .distinct()
+                .toList();
+        List<String> expiring = onDisk.stream()
+                .filter(topic -> missing.logsOf(topic).stream().anyMatch(log -> expiresLocally(log.topic())))
+                .toList();
+        if (!expiring.isEmpty()) {
+            run.progress.warning("the records are safe only while the next command's settings stay in force. "
+                    + TopicRules.MANAGED_TOPICS);
+            printCommands(run, expiring, "local.retention.ms=-2,local.retention.bytes=-2");
+            return "First keep the records on disk with the kafka-configs.sh command above, " + RUN_AGAIN;
+        }
+        // Only now is it safe to rely on the disks, because local retention no longer deletes anything.
+        List<String> whollyOnDisk = onDisk.stream()
+                .filter(topic -> isWhollyOnDisk(missing.logsOf(topic)) && followersHaveAsMuch(run, topic))
+                .toList();
+        if (!whollyOnDisk.isEmpty()) {
+            run.progress.warning("the next command deletes the topic's tiered segments, and any replica may become the"
+                    + " leader. First make sure that every follower is in sync, and as large as its leader");
+            run.progress.warning("the disks will then hold the only copy, so local retention must stay suspended. "
+                    + TopicRules.MANAGED_TOPICS);
+            printCommands(run, whollyOnDisk, "remote.storage.enable=false,remote.log.delete.on.disable=true");
+            return "The leaders have all records of " + Obstacles.some(whollyOnDisk) + " on disk, so turn tiering off"
+                    + " with the kafka-configs.sh command above, " + RUN_AGAIN + ". When you turn tiering on after the"
+                    + " cutover, the records are uploaded (docs/guides/migration.md#records-are-missing)";
+        }
+        return String.join(". ", otherSteps(run, missing, onDisk));
+    }
+
+    private static List<String> otherSteps(Migration run, MissingRecords missing, List<String> onDisk) {
+        List<String> steps = new ArrayList<>();
+        if (!onDisk.isEmpty()) {
+            steps.add("Save the records on the disks by copying them from " + Obstacles.some(onDisk)
+                    + " to another topic with a consumer");
+        }
+        if (missing.whyBucketIsUnknown() != null) {
+            steps.add("It is unknown what the bucket holds: " + missing.whyBucketIsUnknown() + ". Correct that, "
+                    + RUN_AGAIN);
+        } else if (missing.parts().stream().map(Part::place).anyMatch(MissingOffsets::mayBeInBucket)) {
+            steps.add("To recover the records in the bucket, " + run.recovery());
+        }
+        return steps.isEmpty() ? List.of("Restore the objects from a backup if you can, " + RUN_AGAIN) : steps;
+    }
+
+    private static boolean mayBeInBucket(Place place) {
+        return place == Place.BUCKET || place == Place.PERHAPS_BUCKET;
+    }
+
+    private static boolean expiresLocally(TopicInfo topic) {
+        return topic.localRetentionMs() != topic.retentionMs() || topic.localRetentionBytes() != topic.retentionBytes();
+    }
+
+    /** Turning tiering off deletes the tiered segments of all of a topic's partitions, so each of them counts. */
+    private static boolean isWhollyOnDisk(List<PartitionLog> logs) {
+        return !logs.isEmpty()
+                && logs.stream().allMatch(log -> log.localStart() >= 0 && log.localStart() <= log.start());
+    }
+
+    /**
+     * A follower applies local retention on its own, and the rolling restart can make it the leader. We read the leaders'
+     * sizes first, so that a follower which merely trails a busy leader has time to catch up.
+     */
+    private static boolean followersHaveAsMuch(Migration run, String topic) {
+        Collection<PartitionLog> leaders = run.kafka.logs(Set.of(topic)).values();
+        Map<TopicPartition, Map<Integer, Long>> sizes = run.kafka.replicaSizes(topic);
+        Map<Integer, List<Integer>> replicas = run.kafka.layout().topics().stream()
+                .filter(each -> each.name().equals(topic))
+                .flatMap(each -> each.partitions().stream())
+                .collect(Collectors.toMap(ClusterLayout.Partition::number, ClusterLayout.Partition::replicas));
+        return leaders.stream().allMatch(log -> {
+            List<Integer> assigned = replicas.getOrDefault(log.partition().partition(), List.of());
+            // A replica that is out of sync or does not answer has no size, and may have anything.
+            long asLarge = sizes.getOrDefault(log.partition(), Map.of()).values().stream()
+                    .filter(size -> log.bytes() >= 0 && size >= log.bytes())
+                    .count();
+            return assigned.size() == 1 || (!assigned.isEmpty() && asLarge >= assigned.size());
+        });
+    }
+
+    private static void printCommands(Migration run, List<String> topics, String settings) {
+        for (String topic : topics) {
+            run.progress.next("kafka-configs.sh " + run.options.brokers.forKafkasTools() + " --alter" + " --topic "
+                    + topic + " --add-config " + settings);
+        }
+    }
+}

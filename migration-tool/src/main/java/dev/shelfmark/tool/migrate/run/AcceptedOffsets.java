@@ -1,0 +1,43 @@
+package dev.shelfmark.tool.migrate.run;
+
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
+import dev.shelfmark.tool.support.cluster.Coverage;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.TopicIdPartition;
+
+/**
+ * The offsets whose loss the operator has accepted with {@code --accept-missing-offsets N}. These are the offsets that
+ * the run's first search finds missing, provided that there are at most N. Offsets that go missing later are never
+ * accepted, even if the total is still at most N because a broker's restart has removed an earlier gap.
+ */
+public final class AcceptedOffsets {
+    private final long limit;
+    private final Map<TopicIdPartition, RangeSet<Long>> accepted = new HashMap<>();
+    private boolean hasLooked;
+
+    AcceptedOffsets(long limit) {
+        this.limit = limit;
+    }
+
+    /** Records the result of a search for missing offsets, which may have found none. */
+    public void found(List<Coverage.Gap> gaps) {
+        if (!hasLooked && Coverage.count(gaps) <= limit) {
+            gaps.forEach(gap -> accepted.computeIfAbsent(gap.partition(), unused -> TreeRangeSet.create())
+                    .add(offsets(gap)));
+        }
+        hasLooked = true;
+    }
+
+    public boolean covers(Coverage.Gap gap) {
+        RangeSet<Long> offsets = accepted.get(gap.partition());
+        return offsets != null && offsets.encloses(offsets(gap));
+    }
+
+    private static Range<Long> offsets(Coverage.Gap gap) {
+        return Range.closedOpen(gap.start(), gap.end() + 1);
+    }
+}

@@ -1,0 +1,33 @@
+package dev.shelfmark.tool.migrate.run;
+
+import dev.shelfmark.tool.migrate.shared.Obstacle;
+import dev.shelfmark.tool.migrate.shared.Obstacles;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.console.OutputOption;
+import dev.shelfmark.tool.support.failure.ExitCode;
+import java.io.PrintWriter;
+import java.util.List;
+
+/** Prints the result of {@code --dry-run}. */
+public final class CheckResult {
+
+    private CheckResult() {}
+
+    /** Prints the obstacles and a verdict, and returns the exit code. */
+    public static int print(List<Obstacle> obstacles, Migration run, PrintWriter out) {
+        OutputOption output = run.options.output;
+        if (output.isTable()) {
+            Obstacles.print(obstacles, out);
+        } else {
+            output.print(Obstacles.COLUMNS, Obstacles.errorsFirst(obstacles), out);
+        }
+        out.flush();
+        long errors = obstacles.stream().filter(Obstacle::blocks).count();
+        boolean isPartial = obstacles.stream().anyMatch(obstacle -> obstacle.kind() == Obstacle.Kind.NOT_TRIED);
+        run.progress.line(
+                "cluster " + run.clusterId + ": " + (errors == 0 ? "no obstacles" : Formats.count(errors, "obstacle"))
+                        + ", " + Formats.count(obstacles.size() - errors, "warning")
+                        + (isPartial ? ". Not everything could be tested" : "") + ". Nothing was changed");
+        return errors == 0 ? ExitCode.OK.code() : ExitCode.REFUSED.code();
+    }
+}

@@ -1,0 +1,143 @@
+package dev.shelfmark.tool.migrate.run;
+
+import dev.shelfmark.audit.status.ClusterStatus;
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.migrate.importer.TopicImport;
+import dev.shelfmark.tool.migrate.shared.Cancellation;
+import dev.shelfmark.tool.migrate.strimzi.KafkaResource;
+import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.cluster.ClusterIdentity;
+import dev.shelfmark.tool.support.cluster.ClusterRecords;
+import dev.shelfmark.tool.support.cluster.CutoverMarker;
+import dev.shelfmark.tool.support.console.ProgressDisplay;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.ClusterLayout;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.kafka.common.TopicIdPartition;
+
+/**
+ * The context that all steps of one run of {@code migrate} or {@code rollback} share, such as the Kafka cluster, the
+ * store and the options.
+ */
+public final class Migration {
+    /** Where the guide explains how to build the catalogue from the bucket instead of the metadata topic. */
+    public static final String RECOVERY_GUIDE = "docs/guides/migration.md#metadata-is-missing";
+
+    /** The pause between two polls. */
+    public static final Duration POLL = Duration.ofMillis(200);
+
+    public final Brokers kafka;
+    public final CatalogueStore store;
+    public final StoreAdministration administration;
+    public final MigrationOptions options;
+    public final ProgressDisplay progress;
+    public final String clusterId;
+
+    public final ToolContext context;
+    public final Cancellation cancellation;
+    public final StateChanges state;
+    public final TopicAccess topic;
+    public final ClusterIdentity identity;
+    public final AcceptedOffsets acceptedLoss;
+
+    private final Set<Integer> knownBrokers = new TreeSet<>();
+
+    public Migration(
+            Brokers kafka,
+            CatalogueStore store,
+            StoreAdministration administration,
+            MigrationOptions options,
+            ProgressDisplay progress,
+            ToolContext context) {
+        this.kafka = kafka;
+        this.store = store;
+        this.administration = administration;
+        this.options = options;
+        this.progress = progress;
+        this.context = context;
+        this.clusterId = kafka.clusterId();
+        this.cancellation = new Cancellation(kafka, options.deadline(), context);
+        administration.limitRequests(cancellation::requestLimit);
+        ClusterRecords records = new ClusterRecords(administration, context.clock(), context.user());
+        this.state = new StateChanges(records, clusterId, progress, cancellation);
+        this.topic = new TopicAccess(kafka, state, cancellation);
+        this.identity = new ClusterIdentity(store, kafka);
+        this.acceptedLoss = new AcceptedOffsets(options.acceptedMissing);
+    }
+
+    /**
+     * Returns every broker that this run has seen. We have to remember them, because Kafka 3.9 does not list brokers
+     * that are down.
+     */
+    public Set<Integer> knownBrokers() {
+        return new TreeSet<>(knownBrokers);
+    }
+
+    public void rememberBrokers(Set<Integer> ids) {
+        knownBrokers.addAll(ids);
+    }
+
+    /** Reads the cluster's layout, and remembers its brokers. */
+    public ClusterLayout readLayout() {
+        ClusterLayout layout = kafka.layout();
+        knownBrokers.addAll(layout.knownBrokers());
+        return layout;
+    }
+
+    /**
+     * Whether {@code init} was run instead of {@code migrate}, and no broker has written metadata to the catalogue yet.
+     */
+    public boolean registeredByMistake() {
+        return state.record().registeredAsNew()
+                && !store.listing().partitions(clusterId).iterator().hasNext()
+                && CutoverMarker.topicMayBeInUse(kafka);
+    }
+
+    /**
+     * Returns the steps that build the catalogue from the bucket, beginning with the first one that the store's present
+     * state needs.
+     */
+    public String recovery() {
+        String first = "";
+        if (administration.schema().current() == 0) {
+            first = "run 'shelfmark upgrade-schema', ";
+        } else if (identity.signOfSecondCluster(context.now()).isPresent()) {
+            return "first stop the second cluster that uses this database"
+                    + " (docs/guides/lifecycle.md#two-clusters-with-the-same-id), and run the command again";
+        } else if (state.stored().filter(now -> now != ClusterState.RECOVERING).isPresent()) {
+            first = "make sure that no other cluster with the same id uses this database, pause tiered storage with"
+                    + " 'shelfmark state set " + clusterId
+                    + " recovering --yes --note recovery', ";
+        }
+        return first
+                + "restart any broker that lacks the plugin with the plugin (the leaders of the affected partitions last),"
+                + " and then run 'shelfmark repair --yes'"
+                + " with the bucket (" + RECOVERY_GUIDE + ")";
+    }
+
+    /** Reads Strimzi's resource as it is now; empty without {@code --strimzi}. */
+    public Optional<KafkaResource> readKafkaResource() {
+        return Optional.ofNullable(options.strimzi)
+                .map(account -> KafkaResource.read(account, context.environment(), clusterId));
+    }
+
+    public PartitionKey key(TopicIdPartition partition) {
+        return KafkaMapping.key(clusterId, partition);
+    }
+
+    public TopicImport.Context forImport() {
+        return new TopicImport.Context(clusterId, kafka, store, progress, cancellation);
+    }
+
+    /** Reads what the store says about the cluster and its brokers. */
+    public ClusterStatus readStatus() {
+        return ClusterStatus.read(administration, clusterId, context.now());
+    }
+}

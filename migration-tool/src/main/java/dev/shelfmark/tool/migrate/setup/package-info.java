@@ -1,5 +1,0 @@
-/** The commands that prepare a store, register clusters and change their states. */
-@NullMarked
-package dev.shelfmark.tool.migrate.setup;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,199 @@
+package dev.shelfmark.tool.rollback;
+
+import dev.shelfmark.audit.status.StateMeaning;
+import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.StoreException;
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.CatalogueCondition;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.migrate.preflight.Preflight;
+import dev.shelfmark.tool.migrate.preflight.TopicManagers;
+import dev.shelfmark.tool.migrate.run.CheckResult;
+import dev.shelfmark.tool.migrate.run.Goal;
+import dev.shelfmark.tool.migrate.run.Migration;
+import dev.shelfmark.tool.migrate.run.MigrationOptions;
+import dev.shelfmark.tool.migrate.run.StateChanges;
+import dev.shelfmark.tool.migrate.strimzi.KafkaResource;
+import dev.shelfmark.tool.migrate.switchover.Switchover;
+import dev.shelfmark.tool.support.cli.ToolCommand;
+import dev.shelfmark.tool.support.cluster.ExpectedPartitions;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.failure.ExitCode;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.MetadataTopic;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/**
+ * {@code shelfmark rollback}: moves a cluster from the catalogue back to Kafka's metadata topic. If an earlier rollback
+ * was interrupted, the command undoes it and starts over.
+ */
+@Command(
+        name = "rollback",
+        description = {
+            "Moves a running cluster from the catalogue back to Kafka's metadata topic. The command"
+                    + " checks that every broker can start Kafka's own manager, writes the catalogue to"
+                    + " __remote_log_metadata, and verifies the result with Kafka's own cache. After you"
+                    + " confirm, it deletes the topic's outdated records and switches the brokers over.",
+            "The checks of --dry-run run before the catalogue is exported. During the"
+                    + " switch, uploads and remote"
+                    + " deletions pause for a few seconds, while producers and consumers continue. If the"
+                    + " command is interrupted, run it again."
+        },
+        footer = {"", "Example:", "  shelfmark rollback --config owner.properties --bootstrap-server broker:9092"})
+public final class RollbackCommand extends ToolCommand {
+    private static final String NEXT =
+            "brokers need the database until you remove the plugin's settings from their files, and restart them. Records"
+                    + " that were uploaded twice then count twice towards retention.bytes, so read docs/guides/migration.md#roll-back first";
+
+    @Mixin
+    private final MigrationOptions options = new MigrationOptions();
+
+    @Override
+    protected void run() {
+        options.validate();
+        options.requireAnswer(context());
+        StoreAdministration administration = target().administration();
+        CatalogueStore store = target().store();
+        try (Brokers kafka = context().brokers().connect(options.brokers.required())) {
+            kafka.requireReleaseFor("'shelfmark rollback'");
+            Migration run = new Migration(kafka, store, administration, options, progress(), context());
+            if ((options.strimzi != null || options.metadataTopicPartitions != null) && !kafka.hasMetadataTopic()) {
+                run.readKafkaResource()
+                        .map(KafkaResource::metadataPartitions)
+                        .or(() -> ExpectedPartitions.of(kafka))
+                        .ifPresent(this::useExpectedPartitions);
+            }
+            if (options.dryRun) {
+                exitWith(CheckResult.print(Preflight.check(run, Goal.ROLLBACK), run, out()));
+                return;
+            }
+            if (run.state.stored().equals(Optional.of(ClusterState.DRAINING_TO_BRIDGED))) {
+                run.cancellation.endIn(options.deadline());
+            }
+            Preflight.requireUsableStore(run);
+            switch (run.state.record().state()) {
+                case READY -> rollBack(run);
+                case DRAINING_TO_BRIDGED -> {
+                    Preflight.requireOwnTopic(run);
+                    undo(run);
+                    run.identity.requireNoSecondCluster(context().now());
+                    rollBack(run);
+                }
+                case IMPORTING, BRIDGED -> confirmTopic(run);
+                default -> throw run.state.wrongState();
+            }
+        }
+    }
+
+    /**
+     * Sets the number of partitions for the new topic to what the brokers expect. If {@code --metadata-topic-partitions} gives a
+     * different number, we refuse it now, because the brokers would only complain once the topic exists.
+     */
+    private void useExpectedPartitions(int expected) {
+        if (options.metadataTopicPartitions != null && options.metadataTopicPartitions != expected) {
+            throw CommandException.usage(
+                    "--metadata-topic-partitions is " + options.metadataTopicPartitions + ", but the brokers expect "
+                            + expected + " (" + MetadataTopic.PARTITIONS_SETTING + "). Give that number instead");
+        }
+        options.metadataTopicPartitions = expected;
+    }
+
+    private void rollBack(Migration run) {
+        Preflight.require(run, Goal.ROLLBACK);
+        run.topic.createIfAsked(run.options);
+        // The new revision also ends any earlier rollback that is still running.
+        run.state.move(ClusterState.READY, CatalogueCondition.PREPARING_ROLLBACK, "shelfmark rollback: preparing");
+        try {
+            prepareAndMove(run);
+        } catch (RuntimeException failure) {
+            tryToRestoreLongLease(run);
+            throw failure;
+        }
+        run.state.restoreLongLease("shelfmark rollback: only prepared");
+    }
+
+    private void prepareAndMove(Migration run) {
+        if (run.topic.describe().records() == 0) {
+            // Mark the empty topic, or a broker that is started with Kafka's own manager by mistake would conclude that
+            // nothing is tiered.
+            run.topic.putMarkers();
+        }
+        if (options.metadataTopicPartitions != null) {
+            Preflight.requireAclsOnNewTopic(run);
+        }
+        Switchover switchover = new Switchover(run, Switchover.Route.TO_THE_TOPIC);
+        switchover.awaitBrokers();
+        Rollback work = Rollback.prepare(run);
+        // If we had to wait, export the latest changes now, to keep the pause short.
+        if (switchover.awaitBrokers()) {
+            work.catchUp();
+        }
+        if (!switchover.moveWhenAllowed(work)) {
+            return;
+        }
+        try {
+            switchover.confirm();
+            progress().next(NEXT);
+        } finally {
+            work.warnOfSecondCopies();
+            // We do not refuse, because the way back must stay open.
+            work.hiddenOffsets().ifPresent(danger -> {
+                progress().warning(danger);
+                exitWith(ExitCode.REFUSED.code());
+            });
+        }
+    }
+
+    /**
+     * Returns the brokers to the long lease. A failure only causes a warning, because the error that ended the rollback
+     * matters more.
+     */
+    private void tryToRestoreLongLease(Migration run) {
+        try {
+            run.state.restoreLongLease("shelfmark rollback: stopped");
+            // The cluster's record may still say that a rollback is being prepared, if another run has written it or a
+            // failover has brought it back.
+            run.administration
+                    .cluster(run.clusterId)
+                    .filter(ClusterRecord::preparingRollback)
+                    .flatMap(StateMeaning::nextStep)
+                    .ifPresent(step -> progress().warning(step));
+        } catch (StoreException | CommandException e) {
+            progress().warning("brokers may keep their short lease: " + e.getMessage());
+        }
+    }
+
+    /**
+     * Undoes an interrupted rollback, so that brokers can write to the catalogue again. We first put the cutover marker
+     * back, because the interrupted run may have deleted it.
+     */
+    private void undo(Migration run) {
+        progress().line(StateChanges.describe(run.state.record()) + ": undoing that rollback, and starting again");
+        run.state.move(ClusterState.DRAINING_TO_BRIDGED, "shelfmark rollback: undoing an interrupted run");
+        run.topic.putMarkers();
+        run.state.move(ClusterState.READY, "shelfmark rollback: an interrupted run was undone");
+        run.cancellation.removeDeadline();
+    }
+
+    private void confirmTopic(Migration run) {
+        String state = StateChanges.describe(run.state.record());
+        if (run.topic.countMarkers() > 0) {
+            throw CommandException.refused(
+                    state + ", but its topic is marked as out of date, which means that this database is an older"
+                            + " copy. To recover, " + run.recovery());
+        }
+        if (run.state.record().state() == ClusterState.IMPORTING) {
+            // The new revision ends any migration that is still waiting to cut over.
+            run.state.move(ClusterState.IMPORTING, "shelfmark rollback");
+        } else {
+            new TopicManagers(run)
+                    .awaitRunning(Deadline.in(run.options.deadline().multipliedBy(2)));
+        }
+        progress().line(state + ": the topic is the source of truth");
+        progress().next(NEXT);
+    }
+}

@@ -1,0 +1,114 @@
+package dev.shelfmark.tool.clean;
+
+import com.google.common.collect.Lists;
+import dev.shelfmark.audit.status.ClusterStatus;
+import dev.shelfmark.audit.status.QuarantineStatus;
+import dev.shelfmark.audit.status.StateMeaning;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
+import dev.shelfmark.store.Selection;
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.check.CheckSession;
+import dev.shelfmark.tool.check.finding.Finding;
+import dev.shelfmark.tool.storage.bucket.Bucket;
+import dev.shelfmark.tool.storage.bucket.SegmentName;
+import dev.shelfmark.tool.storage.bucket.StoredObject;
+import dev.shelfmark.tool.support.cli.Workers;
+import dev.shelfmark.tool.support.failure.CommandException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/**
+ * Deletes the objects in a plan, after checking again that it is safe to do so.
+ *
+ * <p>Once for each batch of up to 200 segments, we check that every cluster is ready, and read the clusters'
+ * quarantines. For each segment, we then check that no cluster has a live row for it or had quarantined its partition
+ * when the batch began, and finally that its objects have not changed.
+ */
+record ObjectDeleter(CheckSession session, Bucket bucket, Workers requests) {
+
+    /** The number of segments between two checks that all clusters are ready. */
+    private static final int BATCH = 200;
+
+    /**
+     * Returns the quarantines of every cluster in the catalogue, by cluster id. Fails if a cluster is not ready, or if
+     * its brokers refuse the catalogue.
+     */
+    static Map<String, QuarantineStatus> requireReadyClusters(CheckSession session) {
+        StoreAdministration administration = session.store().administration();
+        Map<String, QuarantineStatus> statuses = new HashMap<>();
+        for (ClusterRecord cluster : session.listing().clusters()) {
+            String id = cluster.clusterId();
+            ClusterStatus status =
+                    ClusterStatus.read(administration, id, session.context().now());
+            if (status.state() != ClusterState.READY) {
+                throw untrusted(id, "is " + StateMeaning.name(status.state()));
+            } else if (status.refusals().isCatalogueRefused()) {
+                throw untrusted(id, "has brokers that refuse the catalogue");
+            }
+            statuses.put(id, status.quarantines());
+        }
+        return statuses;
+    }
+
+    private static CommandException untrusted(String cluster, String why) {
+        return CommandException.refused("cluster " + cluster + " " + why
+                + ", so the catalogue may be missing the rows of objects that are still needed, and"
+                + " nothing more is deleted. Run 'shelfmark check' to see the next step");
+    }
+
+    /**
+     * Deletes the objects of these findings, skipping any segment that has changed since the plan was made.
+     *
+     * @param deleted receives each finding whose objects were deleted
+     */
+    void delete(List<Finding> findings, Consumer<Finding> deleted) {
+        for (List<Finding> batch : Lists.partition(findings, BATCH)) {
+            Map<String, QuarantineStatus> clusters = requireReadyClusters(session);
+            for (Finding finding : batch) {
+                SegmentName name = finding.objects().name();
+                if (clusters.entrySet().stream()
+                        .noneMatch(cluster -> mayNeed(cluster.getKey(), cluster.getValue(), name))) {
+                    requests.start(() -> deleteUnchanged(finding), done -> done.ifPresent(deleted));
+                }
+            }
+            requests.finish();
+        }
+    }
+
+    /** Whether a cluster has a live row for a segment, or may have lost that row, as a quarantine would suggest. */
+    private boolean mayNeed(String cluster, QuarantineStatus quarantineStatus, SegmentName name) {
+        CatalogueListing listing = session.listing();
+        PartitionKey key = new PartitionKey(cluster, name.topicId(), name.partition());
+        AtomicBoolean live = new AtomicBoolean();
+        PartitionSummary summary = listing.read(
+                key,
+                new Selection.ById(Set.of(name.segmentId())),
+                row -> live.set(row.state().live()));
+        return live.get()
+                || !quarantineStatus.quarantinesAt(key, summary.version()).isEmpty();
+    }
+
+    /**
+     * Deletes a segment's objects, unless one of them is new or has been rewritten, which means that somebody is
+     * uploading the segment or rebuilding its row.
+     */
+    private Optional<Finding> deleteUnchanged(Finding finding) {
+        List<StoredObject> planned = CleanPlan.entries(finding.objects());
+        List<StoredObject> current =
+                CleanPlan.entries(bucket.segmentOf(planned.get(0).key()));
+        if (!planned.containsAll(current)) {
+            return Optional.empty();
+        }
+        current.forEach(object -> bucket.delete(object.key()));
+        return Optional.of(finding);
+    }
+}

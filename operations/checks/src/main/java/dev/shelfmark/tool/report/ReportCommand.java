@@ -1,0 +1,134 @@
+package dev.shelfmark.tool.report;
+
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.tool.check.BucketComparison;
+import dev.shelfmark.tool.check.finding.Advice;
+import dev.shelfmark.tool.check.finding.CheckSummary;
+import dev.shelfmark.tool.check.finding.Finding;
+import dev.shelfmark.tool.check.finding.FindingType;
+import dev.shelfmark.tool.check.run.Checkers;
+import dev.shelfmark.tool.check.run.ConsistencyChecker;
+import dev.shelfmark.tool.check.snapshot.CheckOptions;
+import dev.shelfmark.tool.support.cli.BrokerOptions;
+import dev.shelfmark.tool.support.cli.ResultFile;
+import dev.shelfmark.tool.support.cluster.SourceOfTruthNotice;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.failure.ExitCode;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.listing.CatalogueReader;
+import dev.shelfmark.tool.support.listing.InspectCommand;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code shelfmark report}: writes an HTML file about the catalogue. */
+@Command(
+        name = "report",
+        description = {
+            "Writes a self-contained HTML report with totals, uploads per day, the biggest topics, a"
+                    + " map of each partition's offsets, and the findings of 'check'.",
+            "Needs the auditor's privileges. The report uses the brokers if they are configured, and"
+                    + " the bucket if the configuration file names one. The exit code is 1 if something could not be examined,"
+                    + " and is not affected by findings."
+        },
+        footer = {"", "Example:", "  shelfmark report --file tiered.html"})
+public final class ReportCommand extends InspectCommand {
+
+    @Option(
+            names = "--file",
+            paramLabel = "FILE",
+            defaultValue = "shelfmark-report.html",
+            description = "The file to write, which is replaced if it exists. The default is ${DEFAULT-VALUE}.")
+    private Path file = Path.of("shelfmark-report.html");
+
+    @Mixin
+    private final BrokerOptions brokerOptions = new BrokerOptions();
+
+    @Mixin
+    private final CheckOptions options = new CheckOptions();
+
+    @Spec
+    private CommandSpec command = CommandSpec.create();
+
+    @Override
+    protected void run(CatalogueReader reader) {
+        ResultFile result = new ResultFile("--file", file);
+        options.forReadingOnly();
+        try (Brokers brokers = brokerOptions.connect(context(), null)) {
+            ReportPage page = readPage(reader, brokers);
+            progress().end();
+            result.write(page::writeTo);
+            err().println("wrote " + file + ": " + Formats.count(page.figures().partitions(), "partition") + ", "
+                    + Formats.count(page.findings().count(), "finding"));
+        }
+    }
+
+    private ReportPage readPage(CatalogueReader reader, @Nullable Brokers brokers) {
+        Instant now = context().now();
+        CatalogueListing listing = reader.listing();
+        Report report = new Report(Advice.WITH_CATALOGUE);
+        SourceOfTruthNotice.ofAll(listing.clusters(), filter().cluster(), now).forEach(report::warn);
+        noteIfUnregistered(brokers).ifPresent(report::warn);
+
+        List<String> clusters = filter().clusters(listing);
+        Checkers checkers = new Checkers(filter(), brokers, options, context(), progress());
+        for (String cluster : clusters) {
+            // Among several clusters, we assume that the file's bucket belongs to the cluster of the brokers.
+            boolean ownsBucket = clusters.size() == 1
+                    || (brokers != null && brokers.clusterId().equals(cluster));
+            CheckSummary summary = check(() -> checkers.of(cluster, target(), listing), ownsBucket, report);
+            summary.warnings().forEach(warning -> warn(report, warning));
+            if (!summary.isComplete()) {
+                exitWith(ExitCode.REFUSED.code());
+            }
+        }
+
+        return report.readPage(reader, filter(), brokers, scope(clusters), now);
+    }
+
+    /** If the bucket cannot be listed, the report says so and does without it. */
+    private CheckSummary check(Supplier<ConsistencyChecker> newChecker, boolean ownsBucket, Report report) {
+        Consumer<List<Finding>> found = findings -> findings.forEach(report::add);
+        boolean isListed = false;
+        try (BucketComparison bucket = ownsBucket ? BucketComparison.ofFile(command, context()) : null) {
+            if (bucket != null) {
+                ConsistencyChecker checker = newChecker.get();
+                bucket.listFor(checker);
+                isListed = true;
+                CheckSummary summary = checker.check(found);
+                if (filter().topic() != null && report.has(FindingType.MISSING_OBJECT)) {
+                    bucket.doubtAboutTopic(checker).ifPresent(doubt -> warn(report, doubt));
+                }
+                return summary;
+            }
+        } catch (CommandException e) {
+            if (isListed) {
+                // The report already has some of the findings, which a second check would add again.
+                throw e;
+            }
+            warn(report, BucketComparison.whyNotExamined(e));
+            exitWith(ExitCode.REFUSED.code());
+        }
+        report.noteMissingBucket();
+        return newChecker.get().check(found);
+    }
+
+    private void warn(Report report, String reason) {
+        err().warning(reason);
+        report.warn("Not everything was examined: " + reason + ".");
+    }
+
+    private String scope(List<String> clusters) {
+        String scope = "Cluster " + String.join(" and ", clusters);
+        return filter().isPartial() ? scope + ", only " + filter() : scope;
+    }
+}

@@ -1,0 +1,122 @@
+package dev.shelfmark.tool.restore.cluster;
+
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.tool.restore.files.JsonFile;
+import dev.shelfmark.tool.restore.files.Plan;
+import dev.shelfmark.tool.restore.files.SettingsBackup;
+import dev.shelfmark.tool.support.cli.ResultFile;
+import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.console.ProgressDisplay;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.failure.FileErrors;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.server.log.remote.metadata.storage.serialization.RemoteLogMetadataSerde;
+
+/** Plans and carries out the restore of a lost cluster. Nothing is changed until {@link #execute} is called. */
+final class ClusterRestore {
+
+    /**
+     * The operator's input to a restore.
+     *
+     * @param backup {@link SettingsBackup#NONE} if there is no backup
+     * @param scramUsers values in the format of {@code kafka-storage.sh format --add-scram}
+     * @param directory where the nodes' directories are written
+     */
+    record Request(
+            SettingsBackup backup,
+            TopicChoices topics,
+            KafkaHome kafka,
+            List<Node> nodes,
+            List<String> scramUsers,
+            Path directory) {}
+
+    private final RowTransfer catalogue;
+    private final ClusterRecord lost;
+    private final Request request;
+    private final Planner planner;
+    private final Proposal proposal;
+    private final List<ClusterRecord> earlierCopies;
+
+    private ClusterRestore(
+            RowTransfer catalogue, ClusterRecord lost, Request request, Planner planner, Proposal proposal) {
+        this.catalogue = catalogue;
+        this.lost = lost;
+        this.request = request;
+        this.planner = planner;
+        this.proposal = proposal;
+        this.earlierCopies = catalogue.unfinishedCopies(lost.clusterId());
+    }
+
+    /**
+     * Reads the lost cluster's rows and plans the new cluster.
+     *
+     * @throws CommandException if there is no segment to restore, or another cluster uses the segments
+     */
+    static ClusterRestore plan(RowTransfer catalogue, ClusterRecord lost, Request request, ToolContext context) {
+        Planner planner = new Planner(request.backup(), request.nodes());
+        catalogue.read(lost.clusterId(), planner);
+        Proposal proposal = planner.plan(lost.clusterId(), request.topics(), context.now());
+        catalogue.requireSoleOwner(proposal.plan(), lost.clusterId());
+        if (proposal.plan().tiered().isEmpty()) {
+            throw CommandException.refused("the catalogue has no segment of cluster " + lost.clusterId()
+                    + " to restore. Add the segments first by running 'shelfmark repair' with --bucket");
+        }
+        return new ClusterRestore(catalogue, lost, request, planner, proposal);
+    }
+
+    Proposal proposal() {
+        return proposal;
+    }
+
+    /**
+     * Returns the clusters that earlier, unfinished restores have left in the catalogue. {@link #execute} removes them.
+     */
+    List<ClusterRecord> earlierCopies() {
+        return earlierCopies;
+    }
+
+    /**
+     * Writes the nodes' directories, pauses tiered storage in the lost cluster, and copies its rows to the new one. The directories are
+     * moved into place last, so that nobody starts a cluster from a restore that failed.
+     */
+    void execute(ToolContext context, ProgressDisplay progress) {
+        try {
+            Path staging = Files.createTempDirectory(Files.createDirectories(request.directory()), "unfinished-")
+                    .toAbsolutePath();
+            try {
+                progress.line("writing the nodes' directories");
+                request.kafka().write(nodeWriterJob(staging), context.stopped());
+                JsonFile.write(new ResultFile("--to", staging.resolve(Plan.FILE)), proposal.plan());
+                earlierCopies.forEach(catalogue::discard);
+                catalogue.handOver(lost, proposal.plan(), planner);
+                moveIntoPlace(staging);
+            } finally {
+                Utils.delete(staging.toFile());
+            }
+        } catch (IOException e) {
+            throw CommandException.usage(
+                    "cannot write the directories into " + request.directory() + ": " + FileErrors.reason(e), e);
+        }
+    }
+
+    private NodeWriter.Job nodeWriterJob(Path staging) {
+        List<byte[]> lastSegments = proposal.lastSegments().stream()
+                .map(new RemoteLogMetadataSerde()::serialize)
+                .toList();
+        return new NodeWriter.Job(
+                staging.toString(), proposal.plan(), request.nodes(), lastSegments, request.scramUsers());
+    }
+
+    private void moveIntoPlace(Path staging) throws IOException {
+        try (Stream<Path> written = Files.list(staging)) {
+            for (Path each : written.sorted().toList()) {
+                Files.move(each, request.directory().resolve(each.getFileName()));
+            }
+        }
+    }
+}

@@ -1,0 +1,312 @@
+package dev.shelfmark.tool.restore.cluster;
+
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.text.TextFiles;
+import dev.shelfmark.tool.restore.files.JsonFile;
+import dev.shelfmark.tool.restore.files.Plan;
+import dev.shelfmark.tool.restore.files.SettingsBackup;
+import dev.shelfmark.tool.support.cli.BrokerOptions;
+import dev.shelfmark.tool.support.cli.Confirmation;
+import dev.shelfmark.tool.support.cli.ToolCommand;
+import dev.shelfmark.tool.support.console.Column;
+import dev.shelfmark.tool.support.console.Column.Form;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.console.OutputOption;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.failure.FileErrors;
+import dev.shelfmark.tool.support.kafka.KafkaConnection;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code shelfmark restore cluster}: plans a new cluster, and writes the directories that its nodes start from. */
+@Command(
+        name = "cluster",
+        description = {
+            "Experimental. Writes the log directories for a new Kafka 4.4 cluster, which then starts"
+                    + " with the tiered records of a lost cluster.",
+            "Without --yes, the command only shows the plan. The new cluster gets a new id, and"
+                    + " tiered storage is paused for the lost cluster. The objects in the bucket are not"
+                    + " changed. Needs the owner's privileges, and a machine that can load the brokers'"
+                    + " storage plugin."
+        },
+        footer = {
+            "",
+            "Example:",
+            "  shelfmark restore cluster --settings-backup settings.json \\",
+            "      --cluster MkU3OEVBNTcwNTJENDM2Qg --kafka-home /opt/kafka \\",
+            "      --nodes nodes/*.properties --to restored --yes"
+        })
+public final class RestoreClusterCommand extends ToolCommand {
+    private static final List<Column<PartitionLoss>> COLUMNS = List.of(
+            Column.of("topic", row -> row.partition().topic()),
+            Column.of("topicId", row -> row.partition().topicId(), Form.WIDE),
+            Column.of("partition", row -> row.partition().number()),
+            Column.of("replicas", row -> Formats.some(row.partition().replicas())),
+            Column.of("startOffset", row -> row.partition().log().start()),
+            Column.of("nextOffset", row -> row.partition().log().end()),
+            Column.of("segments", row -> row.partition().log().segments(), Form.COUNT),
+            Column.of("bytes", row -> row.partition().log().bytes(), Form.BYTES),
+            Column.of("lostAtLeast", PartitionLoss::lostAtLeast, Form.COUNT));
+
+    @Option(
+            names = "--cluster",
+            required = true,
+            paramLabel = "ID",
+            description = "The lost cluster's id in the catalogue.")
+    private String clusterId = "";
+
+    @Option(
+            names = "--settings-backup",
+            paramLabel = "FILE",
+            description =
+                    "The latest file from 'shelfmark backup-settings'. Without a backup, the plan lists its assumptions.")
+    private @Nullable Path backupFile;
+
+    @Option(
+            names = "--nodes",
+            required = true,
+            arity = "1..*",
+            paramLabel = "FILE",
+            description = "The server.properties of every new controller and broker.")
+    private List<Path> nodeFiles = new ArrayList<>();
+
+    @Option(
+            names = "--kafka-home",
+            required = true,
+            paramLabel = "DIR",
+            description = "The Kafka installation that the new nodes will run.")
+    private Path kafkaHome = Path.of("");
+
+    @Option(
+            names = "--to",
+            required = true,
+            paramLabel = "DIR",
+            description = "The output directory, which must be empty or not exist yet.")
+    private Path to = Path.of("");
+
+    @Option(
+            names = "--exclude",
+            split = ",",
+            paramLabel = "TOPIC",
+            description = "Leave out the topics with these names or ids.")
+    private Set<String> excluded = new HashSet<>();
+
+    @Option(
+            names = "--include",
+            split = ",",
+            paramLabel = "TOPIC",
+            description =
+                    "Restore the topics with these names or ids, although they seem to have been deleted before the backup.")
+    private Set<String> included = new HashSet<>();
+
+    @Option(
+            names = "--partitions",
+            split = ",",
+            paramLabel = "TOPIC=N",
+            description = "The number of partitions that a topic had, if the plan shows too few.")
+    private Map<String, Integer> partitionCounts = new HashMap<>();
+
+    @Option(
+            names = "--accept-gaps",
+            description = "Also restore partitions that are missing segments at the start or in the middle.")
+    private boolean acceptGaps;
+
+    @Option(
+            names = "--accept-later-start",
+            description = "Also restore partitions that lack their first segments, even if"
+                    + " neither the backup, the catalogue nor the saved retention explains why.")
+    private boolean acceptLaterStart;
+
+    @Option(
+            names = "--scram-file",
+            paramLabel = "FILE",
+            description = "A file with the SCRAM users of nodes and clients, because backups do not include them."
+                    + " Each line is a value for 'kafka-storage.sh format --add-scram'.")
+    private @Nullable Path scramFile;
+
+    @Option(
+            names = "--wait",
+            paramLabel = "DURATION",
+            defaultValue = "15s",
+            description = "How long to wait for a heartbeat from the old brokers. Choose at least twice their"
+                    + " cluster.state.poll.ms. The default is ${DEFAULT-VALUE}.")
+    private Duration silence = Duration.ZERO;
+
+    @Mixin
+    private final Confirmation confirmation = new Confirmation();
+
+    @Mixin
+    private final BrokerOptions oldBrokers = new BrokerOptions();
+
+    @Mixin
+    private final OutputOption output = new OutputOption();
+
+    @Override
+    protected void run() {
+        output.require(COLUMNS);
+        RowTransfer catalogue = new RowTransfer(target(), context(), progress());
+        ClusterRestore.Request request = readRequest();
+        ClusterRecord lost = catalogue.cluster(clusterId);
+        catalogue.requireComplete(lost);
+        if (confirmation.isGiven()) {
+            requireNoAnswer(request.backup());
+            catalogue.requireSilence(clusterId, silence);
+        }
+        ClusterRestore restore = ClusterRestore.plan(catalogue, lost, request, context());
+        show(restore.proposal(), request.backup());
+        restore.earlierCopies()
+                .forEach(copy -> err().println("this replaces the unfinished restore " + copy.clusterId()
+                        + "; stop its nodes, and discard their directories"));
+        acceptedLoss().requireCovers(restore.proposal());
+        if (lost.state() == ClusterState.READY) {
+            err().warning("this plan assumes that the database is up to date. If you restored it from a"
+                    + " backup, first run 'shelfmark repair' with --bucket, or the later segments will be lost"
+                    + " (docs/guides/restore.md)");
+        }
+        if (confirmation.isGiven()) {
+            restore.execute(context(), progress());
+            showNextSteps(restore.proposal().plan(), request.nodes());
+        } else {
+            err().println("nothing was changed; add --yes to write the directories and pause tiered storage in cluster "
+                    + clusterId);
+        }
+    }
+
+    private ClusterRestore.Request readRequest() {
+        KafkaHome kafka = new KafkaHome(kafkaHome, context().environment());
+        List<Node> nodes = Node.read(nodeFiles);
+        SettingsBackup backup = readBackup();
+        requireAuthorizers(nodes, backup);
+        requireEmptyDirectory();
+        TopicChoices topics = new TopicChoices(excluded, included, partitionCounts);
+        return new ClusterRestore.Request(backup, topics, kafka, nodes, readScramUsers(nodes), to);
+    }
+
+    /** A node without an authorizer stores ACLs without complaint, but lets everybody do anything. */
+    private static void requireAuthorizers(List<Node> nodes, SettingsBackup backup) {
+        List<Node> open = nodes.stream()
+                .filter(node -> node.get("authorizer.class.name").isEmpty())
+                .toList();
+        if (!backup.acls().isEmpty() && !open.isEmpty()) {
+            throw CommandException.usage("the backup has ACLs, but authorizer.class.name is not set in "
+                    + Formats.some(open) + ", so they would not be enforced. Set it in each node's real file as"
+                    + " well as in your copy. To restore without ACLs, use a copy of the backup with \"acls\": []");
+        }
+    }
+
+    private AcceptedLoss acceptedLoss() {
+        if (acceptGaps) {
+            return AcceptedLoss.GAPS;
+        }
+        return acceptLaterStart ? AcceptedLoss.LATER_START : AcceptedLoss.NONE;
+    }
+
+    private List<String> readScramUsers(List<Node> nodes) {
+        if (scramFile == null) {
+            nodes.stream().filter(Node::usesScram).findFirst().ifPresent(node -> {
+                throw CommandException.usage(node + " uses SCRAM, but its users were lost with the cluster, so nobody"
+                        + " could log in; list them in a file, and add --scram-file (docs/guides/restore.md)");
+            });
+            return List.of();
+        }
+        try {
+            return TextFiles.lines(scramFile).stream()
+                    .filter(line -> !line.isBlank())
+                    .toList();
+        } catch (IOException e) {
+            throw CommandException.usage("--scram-file: cannot read " + scramFile + ": " + FileErrors.reason(e), e);
+        }
+    }
+
+    private SettingsBackup readBackup() {
+        if (backupFile == null) {
+            return SettingsBackup.NONE;
+        }
+        SettingsBackup backup = JsonFile.read(backupFile, SettingsBackup.class, "backup-settings");
+        if (!backup.clusterId().equals(clusterId)) {
+            throw CommandException.usage(backupFile + " is the backup of cluster " + backup.clusterId() + ", not of "
+                    + clusterId + "; correct --cluster or --settings-backup");
+        }
+        return backup;
+    }
+
+    private void requireEmptyDirectory() {
+        String[] entries = to.toFile().list();
+        if (Files.exists(to) && (entries == null || entries.length > 0)) {
+            throw CommandException.usage("--to: " + to + " is not an empty directory; choose a new one");
+        }
+    }
+
+    private void requireNoAnswer(SettingsBackup backup) {
+        LostClusterProbe probe = new LostClusterProbe(clusterId, context().brokers(), err()::println);
+        Optional<KafkaConnection> named = oldBrokers.connection();
+        named.ifPresent(probe::requireGone);
+        // An address from the configuration file may already point to the new cluster, so it proves nothing. We
+        // therefore probe the backup's address as well, unless an address was given on the command line.
+        if (named.isEmpty() || oldBrokers.isLeftToFile()) {
+            probe.requireGone(backup);
+        }
+    }
+
+    private void show(Proposal proposal, SettingsBackup backup) {
+        Plan plan = proposal.plan();
+        output.print(COLUMNS, proposal.losses(), out());
+        long bytes = plan.tiered().stream()
+                .mapToLong(partition -> partition.log().bytes())
+                .sum();
+        err().println("the plan is to restore " + Formats.bytes(bytes) + " (topics: "
+                + plan.topics().size() + ", partitions: " + plan.partitions().size() + ", groups: "
+                + plan.groups().size() + ", ACLs: " + plan.acls().size() + ", quotas: "
+                + plan.quotas().size() + ")");
+        err().println("lost: records that were never tiered, Kafka's internal topics, share groups, group settings,"
+                + " dynamic broker settings such as a default for min.insync.replicas, and "
+                + (backupFile == null
+                        ? "without --settings-backup all group offsets, ACLs, quotas, and topics that are compacted or not tiered"
+                        : "offsets and settings that changed after the backup of "
+                                + Instant.ofEpochMilli(backup.takenAtMs())));
+        err().println("a group without a saved position in a topic follows auto.offset.reset, and by default skips"
+                + " the restored records (docs/guides/restore.md#what-comes-back)");
+        proposal.notes().forEach(err()::println);
+        List<TopicPartition> unknownStarts = backup.unknownStarts(plan);
+        if (!unknownStarts.isEmpty()) {
+            err().warning("the backup may lack the log start offset of " + Formats.some(unknownStarts)
+                    + ", so a restored log can start too early, and bring back deleted records that are still in the"
+                    + " bucket (docs/guides/restore.md#choose-between-the-two-files)");
+        }
+        if (!proposal.gaps().isEmpty()) {
+            err().println("gaps at which a consumer by default skips to the end of the log: "
+                    + Formats.some(proposal.gaps()));
+        }
+        if (!proposal.missingStarts().isEmpty()) {
+            err().println("missing before the first readable segment: " + Formats.some(proposal.missingStarts()));
+        }
+    }
+
+    private void showNextSteps(Plan plan, List<Node> nodes) {
+        err().println("tiered storage is paused in cluster " + clusterId + ", and the new cluster is "
+                + plan.clusterId() + ". As Kafka's user, copy the following into empty directories, including hidden"
+                + " files (docs/guides/restore.md):");
+        for (Node node : nodes) {
+            for (String directory : node.directories()) {
+                err().println("  " + node.written(to, directory) + "/. to " + directory + " on node " + node.id());
+            }
+        }
+        err().next("start all nodes, keep clients away, and run 'shelfmark restore finish --from " + to + "'");
+    }
+}

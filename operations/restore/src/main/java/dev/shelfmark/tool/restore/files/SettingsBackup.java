@@ -1,0 +1,123 @@
+package dev.shelfmark.tool.restore.files;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The contents of the file that {@code shelfmark backup-settings} writes. It holds everything that a restore needs but cannot
+ * get from the catalogue or the remote storage.
+ *
+ * @param version the version of the file format
+ * @param bootstrapServers the address at which the cluster was reached
+ * @param takenAtMs when the backup began, in milliseconds since the epoch
+ * @param groups the committed offsets, by group id
+ */
+public record SettingsBackup(
+        int version,
+        String clusterId,
+        String bootstrapServers,
+        long takenAtMs,
+        List<Topic> topics,
+        List<Acl> acls,
+        List<Quota> quotas,
+        Map<String, List<Position>> groups) {
+
+    /** An empty backup, which is used when the operator has none. */
+    public static final SettingsBackup NONE =
+            new SettingsBackup(JsonFile.VERSION, "", "", 0, List.of(), List.of(), List.of(), Map.of());
+
+    public String counts() {
+        long unknown = topics.stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .filter(log -> !log.hasEnd())
+                .count();
+        return " (topics: " + topics.size() + ", groups: " + groups.size() + ", ACLs: " + acls.size() + ", quotas: "
+                + quotas.size() + (unknown == 0 ? "" : ", partitions with unknown offsets: " + unknown) + ")";
+    }
+
+    /**
+     * Returns the partitions of a plan that this backup lists without any offset. The format cannot tell an unknown start
+     * from a log that starts at 0 and whose end is unknown, so such logs are included.
+     */
+    public List<TopicPartition> unknownStarts(Plan plan) {
+        Set<String> planned = plan.topics().stream().map(Plan.Topic::id).collect(Collectors.toSet());
+        return topics.stream()
+                .filter(topic -> planned.contains(topic.id()))
+                .flatMap(topic -> IntStream.range(0, topic.partitions().size())
+                        .filter(number -> topic.partitions().get(number).equals(Log.UNKNOWN))
+                        .mapToObj(number -> new TopicPartition(topic.name(), number)))
+                .toList();
+    }
+
+    /**
+     * A topic at the time of the backup.
+     *
+     * @param config the topic's own settings, plus the inherited ones that applications rely on
+     * @param inherited the keys in {@code config} whose values come from the brokers' defaults
+     * @param partitions the offsets of each partition, indexed by partition number
+     * @param records empty unless the topic was named in {@code --save-records}
+     */
+    public record Topic(
+            String name,
+            String id,
+            int replicationFactor,
+            Map<String, String> config,
+            Set<String> inherited,
+            List<Log> partitions,
+            List<SavedRecord> records) {}
+
+    /**
+     * A record of a compacted topic.
+     *
+     * @param headers a single-entry map for each header, because several headers may have the same key
+     */
+    public @SuppressWarnings("ArrayRecordComponent") // Never compared; JSON holds arrays as Base64.
+    record SavedRecord(
+            int partition, long timestampMs, byte[] key, byte[] value, List<Map<String, byte @Nullable []>> headers) {}
+
+    /** A partition's log start offset and log end offset. */
+    public record Log(long start, long end) {
+        /** Used for a partition whose leader did not answer during the backup, or that is not in the backup at all. */
+        public static final Log UNKNOWN = withoutEnd(0);
+
+        public static Log withoutEnd(long start) {
+            return new Log(start, -1);
+        }
+
+        public boolean hasEnd() {
+            return end >= 0;
+        }
+    }
+
+    public record Acl(
+            ResourceType resourceType,
+            String resourceName,
+            PatternType patternType,
+            String principal,
+            String host,
+            AclOperation operation,
+            AclPermissionType permission) {}
+
+    /**
+     * The quotas of a user, client id or IP address.
+     *
+     * @param entity names by entity type, where null stands for the default entity of that type
+     */
+    public record Quota(Map<String, @Nullable String> entity, Map<String, Double> values) {}
+
+    /**
+     * A committed offset.
+     *
+     * @param leaderEpoch the epoch of the last record that was read, or -1
+     */
+    public record Position(String topic, int partition, long offset, int leaderEpoch, String metadata) {}
+}

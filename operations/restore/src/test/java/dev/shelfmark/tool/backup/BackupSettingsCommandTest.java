@@ -1,0 +1,215 @@
+package dev.shelfmark.tool.backup;
+
+import static dev.shelfmark.tool.support.kafka.BrokerStandIn.NO_LEADER;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.Shell.Result;
+import dev.shelfmark.tool.restore.files.JsonFile;
+import dev.shelfmark.tool.restore.files.SettingsBackup;
+import dev.shelfmark.tool.support.failure.ExitCode;
+import dev.shelfmark.tool.support.kafka.BrokerStandIn;
+import dev.shelfmark.tool.support.kafka.LogRange;
+import dev.shelfmark.tool.support.kafka.OffsetKind;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Which file a backup replaces during an outage. The offsets come from the shell's brokers, and the rest from a stand-in. */
+final class BackupSettingsCommandTest {
+
+    private static final String GROUPS = "__consumer_offsets";
+    private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+
+    @AutoClose
+    private final BrokerStandIn broker = new BrokerStandIn();
+
+    private final Shell shell;
+    private final Path file;
+    private final Path incomplete;
+
+    BackupSettingsCommandTest(@TempDir Path directory) throws IOException {
+        shell = new Shell(directory);
+        file = directory.resolve("settings.json");
+        incomplete = directory.resolve("settings.json.incomplete");
+        broker.leaders.put("orders", List.of(1));
+        broker.leaders.put(GROUPS, List.of(1, 1));
+        shell.brokers.logRanges.put(ORDERS, new LogRange(150, 0, 200));
+    }
+
+    private Result backUp() {
+        shell.now = shell.now.plusSeconds(60);
+        return shell.run("backup-settings --bootstrap-server " + broker.address(), "--file=" + file);
+    }
+
+    private static SettingsBackup read(Path backup) {
+        return JsonFile.read(backup, SettingsBackup.class, "backup-settings");
+    }
+
+    private static SettingsBackup.Log logIn(Path backup) {
+        return read(backup).topics().get(0).partitions().get(0);
+    }
+
+    private void loseGroups() {
+        broker.leaders.put(GROUPS, List.of(1, NO_LEADER));
+    }
+
+    @Test
+    void anUnknownLogStartLeavesTheGoodBackupAlone() throws IOException {
+        assertThat(backUp().exits(0).warnings()).isEmpty();
+        byte[] good = Files.readAllBytes(file);
+        shell.brokers.leaderless.add("orders");
+
+        Result result = backUp().exits(1);
+
+        assertThat(file).hasBinaryContent(good);
+        assertThat(logIn(incomplete)).isEqualTo(SettingsBackup.Log.UNKNOWN);
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(incomplete)))
+                .isEqualTo("rw-------");
+        assertThat(result.warnings())
+                .containsExactly(
+                        "warning: the backup lacks the log start offset of orders-0, because there is no leader");
+        assertThat(result.err()).contains("saved in " + incomplete);
+    }
+
+    @Test
+    void missingGroupsDoSoEvenTheFirstTime() {
+        loseGroups();
+
+        assertThat(backUp().exits(1).warnings()).singleElement().asString().contains("groups", GROUPS + "-1");
+
+        assertThat(file).doesNotExist();
+        assertThat(logIn(incomplete)).isEqualTo(new SettingsBackup.Log(150, 200));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLeaderThatComesOrGoesWhileTheGroupsAreListedCountsAsMissing(boolean comes) {
+        broker.leaders.put(GROUPS, List.of(comes ? NO_LEADER : 1));
+        broker.onRequest = request -> {
+            if (request == ApiKeys.LIST_GROUPS) {
+                broker.leaders.put(GROUPS, List.of(comes ? 1 : NO_LEADER));
+            }
+        };
+
+        backUp().exits(1);
+
+        assertThat(file).doesNotExist();
+    }
+
+    @Test
+    void anUnknownEndIsOnlyAWarningAndKeepsTheStart() {
+        shell.brokers.unanswered.put(ORDERS, OffsetKind.END);
+
+        assertThat(backUp().exits(0).warnings()).singleElement().asString().contains("orders-0", "where the log ends");
+
+        assertThat(logIn(file)).isEqualTo(SettingsBackup.Log.withoutEnd(150));
+        assertThat(incomplete).doesNotExist();
+    }
+
+    @Test
+    void shareGroupsAreOnlyAWarning() {
+        broker.shareGroups.add("workers");
+
+        assertThat(backUp().exits(0).warnings()).singleElement().asString().contains("share groups", "workers");
+
+        assertThat(read(file).groups()).isEmpty();
+    }
+
+    /** A position that is newer than the saved state would make an application skip the records in between. */
+    @Test
+    void groupsAreSavedBeforeTopics() {
+        List<ApiKeys> order = new CopyOnWriteArrayList<>();
+        broker.onRequest = order::add;
+
+        backUp().exits(0);
+
+        assertThat(order).containsSubsequence(ApiKeys.LIST_GROUPS, ApiKeys.DESCRIBE_CONFIGS);
+    }
+
+    @Test
+    void aLogThatStartsAtZeroHasAKnownStart() {
+        shell.brokers.logRanges.put(ORDERS, new LogRange(0, 0, 200));
+        assertThat(backUp().exits(0).warnings()).isEmpty();
+        assertThat(logIn(file)).isEqualTo(new SettingsBackup.Log(0, 200));
+
+        shell.brokers.unanswered.put(ORDERS, OffsetKind.END);
+        backUp().exits(0);
+        assertThat(logIn(file)).isEqualTo(SettingsBackup.Log.withoutEnd(0));
+    }
+
+    @Test
+    void aFailedLookupOfTheGroupsLeadersLeavesTheGoodBackupAlone() throws IOException {
+        backUp().exits(0);
+        byte[] good = Files.readAllBytes(file);
+        broker.topicErrors.put(GROUPS, Errors.UNKNOWN_SERVER_ERROR);
+
+        Result result = backUp();
+
+        assertThat(file).hasBinaryContent(good);
+        assertThat(result.exits(ExitCode.KAFKA.code()).err()).contains("describe the topic " + GROUPS);
+    }
+
+    @Test
+    void aClusterThatHasNeverHadAGroupIsComplete() {
+        broker.leaders.remove(GROUPS);
+
+        assertThat(backUp().exits(0).warnings()).isEmpty();
+    }
+
+    @Test
+    void aLoginThatCannotSeeTheGroupsLeadersIsToldSo() {
+        loseGroups();
+        broker.hidden.add(GROUPS);
+
+        assertThat(backUp().exits(0).warnings()).singleElement().asString().contains("may not describe " + GROUPS);
+    }
+
+    @Test
+    void eachFileIsReplacedOnlyByItsOwnKind() {
+        loseGroups();
+        backUp().exits(1);
+        backUp().exits(1);
+        long duringTheOutage = shell.now.toEpochMilli();
+        broker.leaders.put(GROUPS, List.of(1, 1));
+
+        backUp().exits(0);
+
+        assertThat(read(incomplete).takenAtMs()).isEqualTo(duringTheOutage);
+        assertThat(read(file).takenAtMs()).isEqualTo(shell.now.toEpochMilli());
+    }
+
+    @Test
+    void anotherClusterReplacesNoIncompleteBackup() throws IOException {
+        loseGroups();
+        backUp().exits(1);
+        byte[] onlyBackup = Files.readAllBytes(incomplete);
+        broker.clusterId = "another";
+
+        assertThat(backUp().exits(1).err()).contains(incomplete + " is the backup of cluster c,");
+
+        assertThat(incomplete).hasBinaryContent(onlyBackup);
+    }
+
+    @Test
+    void anotherClusterLeavesNoIncompleteBackupBesideOurs() {
+        backUp().exits(0);
+        loseGroups();
+        broker.clusterId = "another";
+
+        assertThat(backUp().exits(1).err()).contains(file + " is the backup of cluster c,", ".incomplete file");
+
+        assertThat(incomplete).doesNotExist();
+    }
+}
