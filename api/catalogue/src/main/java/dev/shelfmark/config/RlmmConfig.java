@@ -11,10 +11,10 @@ import static org.apache.kafka.common.config.ConfigDef.Type.LONG;
 import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
 
 import dev.shelfmark.catalogue.CatalogueSettings;
-import dev.shelfmark.kafka.NearestName;
 import dev.shelfmark.kafka.Placeholders;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.StoreProvider;
+import dev.shelfmark.text.NearestName;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-/** Deadlines, backoff and the causes of failures, shared by the plugin, the stores and the command. */
+/** Deadlines and backoff, shared by the plugin, the stores and the command. */
 @NullMarked
 package dev.shelfmark.retry;
 

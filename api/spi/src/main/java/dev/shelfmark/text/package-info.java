@@ -1,4 +1,4 @@
-/** Reading of the text files that people edit. Internal, although stores use it. */
+/** Reads the text that people type: their files, and their misspelt names. Internal, although stores use it. */
 @NullMarked
 package dev.shelfmark.text;
 

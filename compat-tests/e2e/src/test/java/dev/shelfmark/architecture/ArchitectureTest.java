@@ -195,6 +195,7 @@ final class ArchitectureTest {
                                 "dev.shelfmark.catalogue..",
                                 "dev.shelfmark.store",
                                 "dev.shelfmark.store.cluster",
+                                "dev.shelfmark.errors",
                                 "dev.shelfmark.retry")))
                 .check(PRODUCT);
     }
@@ -233,6 +234,7 @@ final class ArchitectureTest {
                 .resideInAnyPackage(
                         "dev.shelfmark.catalogue..",
                         "dev.shelfmark.store..",
+                        "dev.shelfmark.errors..",
                         "dev.shelfmark.retry..",
                         "dev.shelfmark.text..",
                         "dev.shelfmark.jdbc..",

@@ -7,7 +7,7 @@ import static dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig.ROLE_EXTERNA
 import static dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig.SECRET_ACCESS_KEY;
 import static dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig.WEB_IDENTITY_TOKEN_FILE;
 
-import dev.shelfmark.retry.Causes;
+import dev.shelfmark.errors.Causes;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,6 +1,6 @@
 package dev.shelfmark.dynamodb.connection;
 
-import dev.shelfmark.retry.Causes;
+import dev.shelfmark.errors.Causes;
 import dev.shelfmark.store.StoreException;
 import java.io.IOException;
 import java.net.ConnectException;

@@ -1,6 +1,6 @@
 package dev.shelfmark.jdbc.connection;
 
-import dev.shelfmark.retry.Causes;
+import dev.shelfmark.errors.Causes;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.security.cert.CertPathBuilderException;

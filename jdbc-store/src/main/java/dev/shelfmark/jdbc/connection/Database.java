@@ -1,7 +1,7 @@
 package dev.shelfmark.jdbc.connection;
 
+import dev.shelfmark.errors.Causes;
 import dev.shelfmark.retry.Backoff;
-import dev.shelfmark.retry.Causes;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
 import java.sql.SQLException;

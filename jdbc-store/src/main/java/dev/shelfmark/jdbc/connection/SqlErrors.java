@@ -1,6 +1,6 @@
 package dev.shelfmark.jdbc.connection;
 
-import dev.shelfmark.retry.Causes;
+import dev.shelfmark.errors.Causes;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreException;
 import java.sql.SQLException;

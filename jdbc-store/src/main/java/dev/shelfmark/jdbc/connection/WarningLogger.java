@@ -1,6 +1,6 @@
 package dev.shelfmark.jdbc.connection;
 
-import dev.shelfmark.retry.LogThrottle;
+import dev.shelfmark.errors.LogThrottle;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.SQLWarning;

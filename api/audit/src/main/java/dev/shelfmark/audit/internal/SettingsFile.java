@@ -1,9 +1,9 @@
 package dev.shelfmark.audit.internal;
 
 import dev.shelfmark.audit.AuditException;
-import dev.shelfmark.kafka.NearestName;
 import dev.shelfmark.kafka.Placeholders;
 import dev.shelfmark.store.StoreProvider;
+import dev.shelfmark.text.NearestName;
 import dev.shelfmark.text.TextFiles;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;

@@ -1,7 +1,7 @@
 package dev.shelfmark.plugin.bridge;
 
+import dev.shelfmark.errors.LogThrottle;
 import dev.shelfmark.plugin.config.PluginEnvironment;
-import dev.shelfmark.retry.LogThrottle;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.TopicManagerStatus;
 import java.time.Duration;

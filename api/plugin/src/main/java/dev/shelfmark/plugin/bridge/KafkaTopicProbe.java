@@ -1,6 +1,6 @@
 package dev.shelfmark.plugin.bridge;
 
-import dev.shelfmark.retry.Causes;
+import dev.shelfmark.errors.Causes;
 import dev.shelfmark.store.cluster.TopicManagerStatus;
 import java.time.Duration;
 import java.util.EnumSet;

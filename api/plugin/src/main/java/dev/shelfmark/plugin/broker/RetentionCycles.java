@@ -1,11 +1,11 @@
 package dev.shelfmark.plugin.broker;
 
 import dev.shelfmark.config.RlmmConfig;
+import dev.shelfmark.errors.LogThrottle;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.plugin.broker.LocalLogs.LogStart;
 import dev.shelfmark.plugin.broker.RetentionCycle.KnownOffsets;
 import dev.shelfmark.plugin.broker.RetentionCycle.UnfinishedDeletions;
-import dev.shelfmark.retry.LogThrottle;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

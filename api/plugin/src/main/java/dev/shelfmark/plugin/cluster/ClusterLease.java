@@ -1,6 +1,6 @@
 package dev.shelfmark.plugin.cluster;
 
-import dev.shelfmark.retry.LogThrottle;
+import dev.shelfmark.errors.LogThrottle;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.ClusterState.SourceOfTruth;
 import java.time.Duration;

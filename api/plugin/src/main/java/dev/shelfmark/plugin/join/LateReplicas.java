@@ -1,13 +1,13 @@
 package dev.shelfmark.plugin.join;
 
 import dev.shelfmark.config.RlmmConfig;
+import dev.shelfmark.errors.LogThrottle;
 import dev.shelfmark.kafka.KafkaExceptions;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.plugin.broker.BrokerThread;
 import dev.shelfmark.plugin.broker.LogDirectories;
 import dev.shelfmark.plugin.broker.ReplicaFolder;
 import dev.shelfmark.plugin.config.StateDirectory;
-import dev.shelfmark.retry.LogThrottle;
 import dev.shelfmark.retry.Ticker;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,12 +1,12 @@
 package dev.shelfmark.plugin.writes;
 
 import dev.shelfmark.catalogue.rules.MetadataEvent;
+import dev.shelfmark.errors.LogThrottle;
 import dev.shelfmark.kafka.KafkaExceptions;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.plugin.broker.BrokerThread;
 import dev.shelfmark.plugin.cluster.ClusterWatch;
 import dev.shelfmark.plugin.config.PluginEnvironment;
-import dev.shelfmark.retry.LogThrottle;
 import dev.shelfmark.retry.Ticker;
 import java.time.Duration;
 import java.util.List;

@@ -17,7 +17,7 @@ import com.azure.storage.common.policy.RetryPolicyType;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Strings;
 import com.google.common.base.Throwables;
-import dev.shelfmark.retry.Causes;
+import dev.shelfmark.errors.Causes;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.io.InputStream;
 import java.net.URI;

@@ -14,7 +14,7 @@ import com.google.api.services.storage.StorageScopes;
 import com.google.api.services.storage.model.Objects;
 import com.google.auth.http.HttpCredentialsAdapter;
 import com.google.auth.oauth2.GoogleCredentials;
-import dev.shelfmark.retry.Causes;
+import dev.shelfmark.errors.Causes;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.io.IOException;
 import java.io.InputStream;

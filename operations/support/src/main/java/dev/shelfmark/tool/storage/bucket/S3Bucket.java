@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.storage.bucket;
 
-import dev.shelfmark.retry.Causes;
+import dev.shelfmark.errors.Causes;
 import dev.shelfmark.tool.support.aws.AwsLogin;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.io.InputStream;

@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.support.aws;
 
-import dev.shelfmark.retry.Causes;
+import dev.shelfmark.errors.Causes;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.support.failure;
 
-import dev.shelfmark.kafka.NearestName;
 import dev.shelfmark.store.StoreException;
+import dev.shelfmark.text.NearestName;
 import java.util.Collection;
 import org.apache.kafka.common.errors.RetriableException;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.support.kafka;
 
-import dev.shelfmark.retry.Causes;
+import dev.shelfmark.errors.Causes;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.FileErrors;
 import dev.shelfmark.tool.support.failure.NativeCodecs;

@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.support.kafka;
 
-import dev.shelfmark.retry.Causes;
+import dev.shelfmark.errors.Causes;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.ConnectException;

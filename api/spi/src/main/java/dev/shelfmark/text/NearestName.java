@@ -1,4 +1,4 @@
-package dev.shelfmark.kafka;
+package dev.shelfmark.text;
 
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,5 +1,6 @@
-package dev.shelfmark.retry;
+package dev.shelfmark.errors;
 
+import dev.shelfmark.retry.Deadline;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

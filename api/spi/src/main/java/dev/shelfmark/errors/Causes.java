@@ -1,4 +1,4 @@
-package dev.shelfmark.retry;
+package dev.shelfmark.errors;
 
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
