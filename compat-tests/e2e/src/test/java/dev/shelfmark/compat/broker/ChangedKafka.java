@@ -12,10 +12,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** A copy of Kafka's jars, which a test changes in order to play a future release. */
-final class ChangedKafka {
+public final class ChangedKafka {
     private final KafkaDistribution copy;
 
-    ChangedKafka(Path directory) throws IOException {
+    public ChangedKafka(Path directory) throws IOException {
         KafkaDistribution original = KafkaDistribution.locate();
         Path release = directory.resolve(original.directory().getFileName());
         Path libs = Files.createDirectories(release.resolve("libs"));
@@ -25,12 +25,12 @@ final class ChangedKafka {
         copy = new KafkaDistribution(release);
     }
 
-    KafkaDistribution distribution() {
+    public KafkaDistribution distribution() {
         return copy;
     }
 
     /** Replaces a text in the class files whose names end as given. No broker may be running from this copy. */
-    KafkaDistribution replace(String oldText, String newText, String ending) throws IOException {
+    public KafkaDistribution replace(String oldText, String newText, String ending) throws IOException {
         for (Path jar : jarsOf(copy)) {
             if (jar.getFileName().toString().matches("kafka-(storage|metadata)-[0-9].*")) {
                 replaceInClasses(jar, oldText, newText, ending);

@@ -7,12 +7,12 @@ import dev.shelfmark.store.SegmentState;
 import java.util.UUID;
 
 /** Builds a broker's events, for tests that write to the catalogue directly. */
-final class Events {
+public final class Events {
 
     private Events() {}
 
     /** The start of an upload in leader epoch 0. */
-    static MetadataEvent added(UUID segment, long startOffset, long endOffset) {
+    public static MetadataEvent added(UUID segment, long startOffset, long endOffset) {
         return added(segment, startOffset, endOffset, System.currentTimeMillis());
     }
 
@@ -28,7 +28,7 @@ final class Events {
     }
 
     /** A segment reaches a state. */
-    static MetadataEvent updated(UUID segment, SegmentState state) {
+    public static MetadataEvent updated(UUID segment, SegmentState state) {
         return updated(segment, state, System.currentTimeMillis());
     }
 

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Runs the guides' blocks of commands in a directory, with Kafka's own tools. */
-record GuideShell(TestCluster cluster, KafkaDistribution kafka, Path directory) {
+public record GuideShell(TestCluster cluster, KafkaDistribution kafka, Path directory) {
 
     private static final Pattern BLOCK = Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL);
 
@@ -27,12 +27,12 @@ record GuideShell(TestCluster cluster, KafkaDistribution kafka, Path directory) 
             "kafka-consumer-groups.sh", "consumer.group.ConsumerGroupCommand",
             "kafka-delete-records.sh", "DeleteRecordsCommand");
 
-    static String page(String name) throws IOException {
+    public static String page(String name) throws IOException {
         return Files.readString(Checkout.root().resolve("docs/guides").resolve(name));
     }
 
     /** Returns the first block of a page that contains these words. */
-    static String block(String page, String words) throws IOException {
+    public static String block(String page, String words) throws IOException {
         return BLOCK.matcher(page(page))
                 .results()
                 .map(match -> match.group(1).strip())
@@ -42,7 +42,7 @@ record GuideShell(TestCluster cluster, KafkaDistribution kafka, Path directory) 
     }
 
     /** Returns the standard output, and fails if a command does. */
-    String run(String commands) throws IOException {
+    public String run(String commands) throws IOException {
         String scripts = SCRIPTS.entrySet().stream()
                 .map(script -> script.getKey() + "() { java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp \"$KAFKA\""
                         + " org.apache.kafka.tools." + script.getValue() + " \"$@\"; }\n")

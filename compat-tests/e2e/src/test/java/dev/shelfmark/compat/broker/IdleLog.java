@@ -20,39 +20,39 @@ import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicIdPartition;
 
 /** A partition that nobody writes to any more. Its methods name a segment by its position among the original ones. */
-final class IdleLog {
+public final class IdleLog {
     private final CatalogueServer catalogue;
-    final TieredTopic topic;
-    final List<SegmentRecord> segments;
+    public final TieredTopic topic;
+    public final List<SegmentRecord> segments;
 
-    IdleLog(CatalogueServer catalogue, TieredTopic topic) {
+    public IdleLog(CatalogueServer catalogue, TieredTopic topic) {
         this(catalogue, topic, Set.of());
     }
 
-    IdleLog(CatalogueServer catalogue, TieredTopic topic, Set<SegmentRecord> abandoned) {
+    public IdleLog(CatalogueServer catalogue, TieredTopic topic, Set<SegmentRecord> abandoned) {
         this.catalogue = catalogue;
         this.topic = topic;
         this.segments =
                 liveRows().stream().filter(row -> !abandoned.contains(row)).toList();
     }
 
-    List<SegmentRecord> liveRows() {
+    public List<SegmentRecord> liveRows() {
         return catalogue.records(topic.cluster().clusterId(), topic.id(), 0).stream()
                 .filter(row -> row.state().live())
                 .sorted(Comparator.comparingLong(SegmentRecord::startOffset))
                 .toList();
     }
 
-    TopicIdPartition partition() {
+    public TopicIdPartition partition() {
         return new TopicIdPartition(topic.id(), topic.partition(0));
     }
 
-    void write(MetadataEvent event) {
+    public void write(MetadataEvent event) {
         catalogue.write(topic.cluster().clusterId(), partition(), List.of(event));
     }
 
     /** Returns the row with which another leader would begin an upload, in a log of one epoch. It has no objects. */
-    SegmentRecord upload(long start, long end, int bytes) {
+    public SegmentRecord upload(long start, long end, int bytes) {
         SegmentRecord last = segments.get(segments.size() - 1);
         return SegmentRecord.builder(
                         UUID.randomUUID(),
@@ -66,31 +66,31 @@ final class IdleLog {
     }
 
     /** Returns a second upload of a segment by a replica whose boundaries lie so many records later. */
-    SegmentRecord copyOf(int segment, int shift) {
+    public SegmentRecord copyOf(int segment, int shift) {
         SegmentRecord original = segments.get(segment);
         return upload(original.startOffset() + shift, original.endOffset() + shift, original.sizeInBytes());
     }
 
-    void addFinished(SegmentRecord upload) {
+    public void addFinished(SegmentRecord upload) {
         write(new MetadataEvent.AddSegment(upload));
         finish(upload);
     }
 
-    void finish(SegmentRecord upload) {
+    public void finish(SegmentRecord upload) {
         write(new MetadataEvent.UpdateSegment(upload.segmentId(), SegmentState.COPY_SEGMENT_FINISHED, null, 1, 0));
     }
 
-    long startOf(int segment) {
+    public long startOf(int segment) {
         return segments.get(segment).startOffset();
     }
 
     /** Counts the segments that lie below the log start offset, at least in part. */
-    long segmentsGivenUp() {
+    public long segmentsGivenUp() {
         long start = topic.offsets(0).start();
         return segments.stream().filter(row -> row.startOffset() < start).count();
     }
 
-    long bytesFrom(int segment) {
+    public long bytesFrom(int segment) {
         Broker broker = topic.leader(0);
         long active = Collections.max(broker.baseOffsets(topic.partition(0)));
         Path file = broker.data().resolve(String.format(Locale.ROOT, "%s/%020d.log", topic.partition(0), active));
@@ -101,29 +101,29 @@ final class IdleLog {
                         .sum();
     }
 
-    void limitToSegmentsFrom(int segment) {
+    public void limitToSegmentsFrom(int segment) {
         topic.configure("retention.bytes", Long.toString(bytesFrom(segment)));
     }
 
     /** Gives up the first segment, because a leader's next write shows it the rows that others have added. */
-    void refreshTheLeadersCache() {
+    public void refreshTheLeadersCache() {
         shortenExactlyTo(1);
     }
 
     /** Sets the lowest limit that keeps a segment, so that Kafka gives it up if it counts a single byte twice. */
-    void shortenExactlyTo(int segment) {
+    public void shortenExactlyTo(int segment) {
         topic.configure("retention.bytes", Long.toString(bytesFrom(segment + 1) + 1));
         topic.await(0, "shortened", now -> now.start() >= startOf(segment));
         assertStartsAt(segment);
     }
 
-    void deleteRecordsBefore(int segment) {
+    public void deleteRecordsBefore(int segment) {
         var before = Map.of(topic.partition(0), RecordsToDelete.beforeOffset(startOf(segment)));
         Kafka.answer(topic.cluster().admin().deleteRecords(before).all(), "deleting records");
     }
 
     /** With Kafka's own manager, each of these cycles would move the log start offset further. */
-    void awaitFailedCycles() {
+    public void awaitFailedCycles() {
         int before = failedCycles();
         eventually("four more cycles to fail", () -> assertThat(failedCycles()).isGreaterThanOrEqualTo(before + 4));
     }
@@ -134,13 +134,13 @@ final class IdleLog {
                 .size();
     }
 
-    void assertStartsAt(int segment) {
+    public void assertStartsAt(int segment) {
         assertThat(topic.offsets(0).start())
                 .as("the log start of %s", topic.name())
                 .isEqualTo(startOf(segment));
     }
 
-    void awaitNoRowsBefore(int segment) {
+    public void awaitNoRowsBefore(int segment) {
         eventually(
                 "the expired segments of " + topic.name() + " to go",
                 () -> assertThat(liveRows()).noneMatch(row -> row.endOffset() < startOf(segment)));

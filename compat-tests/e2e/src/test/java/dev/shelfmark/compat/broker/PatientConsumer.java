@@ -9,7 +9,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
 /** Reads a topic from its beginning on a thread of its own, and keeps trying for as long as it is stuck. */
-final class PatientConsumer implements AutoCloseable {
+public final class PatientConsumer implements AutoCloseable {
 
     /** Without a pause, a failing fetch would be repeated as fast as the broker can log it. */
     private static final Duration PAUSE = Duration.ofMillis(300);
@@ -17,7 +17,7 @@ final class PatientConsumer implements AutoCloseable {
     private final CompletableFuture<Void> reading;
     private volatile boolean closed;
 
-    PatientConsumer(TieredTopic topic) {
+    public PatientConsumer(TieredTopic topic) {
         reading =
                 CompletableFuture.runAsync(() -> read(topic), task -> new Thread(task, "consumer-of-" + topic).start());
     }
@@ -37,7 +37,7 @@ final class PatientConsumer implements AutoCloseable {
     }
 
     /** Waits until the consumer has read all tiered records. */
-    void awaitEnd() {
+    public void awaitEnd() {
         Kafka.answer(reading, "reading the tiered records");
     }
 

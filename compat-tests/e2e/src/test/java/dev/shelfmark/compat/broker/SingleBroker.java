@@ -8,7 +8,7 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 
 /** One broker with its own catalogue, for tests that stop either. */
-final class SingleBroker implements AutoCloseable {
+public final class SingleBroker implements AutoCloseable {
 
     /** Several of the broker's passes over every partition, at half a second each. */
     private static final Duration SEVERAL_PASSES = Duration.ofSeconds(4);
@@ -16,7 +16,7 @@ final class SingleBroker implements AutoCloseable {
     private final CatalogueServer catalogue;
     private final TestCluster cluster;
 
-    SingleBroker(Supplier<CatalogueServer> store, Map<String, String> brokerConfig) {
+    public SingleBroker(Supplier<CatalogueServer> store, Map<String, String> brokerConfig) {
         catalogue = store.get();
         try {
             cluster = TestCluster.builder()
@@ -29,20 +29,20 @@ final class SingleBroker implements AutoCloseable {
         }
     }
 
-    CatalogueServer catalogue() {
+    public CatalogueServer catalogue() {
         return catalogue;
     }
 
-    TestCluster cluster() {
+    public TestCluster cluster() {
         return cluster;
     }
 
-    Broker broker() {
+    public Broker broker() {
         return cluster.broker(1);
     }
 
     /** Asserts that a condition holds now and during the broker's next passes. */
-    static void stays(String what, ThrowingRunnable assertion) {
+    public static void stays(String what, ThrowingRunnable assertion) {
         Awaitility.await(what)
                 .during(SEVERAL_PASSES)
                 .atMost(SEVERAL_PASSES.multipliedBy(3))
@@ -51,7 +51,7 @@ final class SingleBroker implements AutoCloseable {
     }
 
     /** Prints the broker's log when a test fails. */
-    void run(Runnable test) {
+    public void run(Runnable test) {
         try {
             test.run();
         } catch (RuntimeException | AssertionError e) {

@@ -13,9 +13,9 @@ import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.common.TopicPartitionReplica;
 
 /** Begins joins of a topic's first partition on a broker that cannot read that topic's epochs from the bucket. */
-record StalledJoins(Broker broker) {
+public record StalledJoins(Broker broker) {
 
-    void reassign(TieredTopic topic, Integer... replicas) {
+    public void reassign(TieredTopic topic, Integer... replicas) {
         var move = Map.of(topic.partition(0), Optional.of(new NewPartitionReassignment(List.of(replicas))));
         stall(
                 topic,
@@ -28,7 +28,7 @@ record StalledJoins(Broker broker) {
     }
 
     /** Returns the folder that the replica will have after the move. */
-    Path moveToTheOtherDisk(TieredTopic topic) {
+    public Path moveToTheOtherDisk(TieredTopic topic) {
         String folder = topic.partition(0).toString();
         Path disk = broker.logDirectories().stream()
                 .filter(directory -> !Files.exists(directory.resolve(folder)))
@@ -51,11 +51,11 @@ record StalledJoins(Broker broker) {
         eventually("the join to stall", () -> assertThat(broker.logLines(error)).hasSizeGreaterThan(earlier + 2));
     }
 
-    void correctAccess(TieredTopic topic) {
+    public void correctAccess(TieredTopic topic) {
         broker.storage().of(topic.name()).release(StoragePoint.BEFORE_INDEX_READ);
     }
 
-    Path notes() {
+    public Path notes() {
         return broker.data().resolve("shelfmark-joins");
     }
 }

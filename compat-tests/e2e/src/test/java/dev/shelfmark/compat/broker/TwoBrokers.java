@@ -24,7 +24,7 @@ import org.awaitility.core.ThrowingRunnable;
  * Two brokers, a controller and a catalogue that tests share. Each test uses its own topics and restarts any broker
  * that it kills.
  */
-final class TwoBrokers implements AutoCloseable {
+public final class TwoBrokers implements AutoCloseable {
 
     private static final Duration SETTLED = Duration.ofSeconds(60);
 
@@ -36,7 +36,7 @@ final class TwoBrokers implements AutoCloseable {
         this.cluster = cluster;
     }
 
-    static TwoBrokers start(Supplier<CatalogueServer> store) {
+    public static TwoBrokers start(Supplier<CatalogueServer> store) {
         CatalogueServer catalogue = store.get();
         try {
             TestCluster.Builder builder = TestCluster.builder().brokers(2).catalogue(catalogue.brokerProperties());
@@ -49,48 +49,48 @@ final class TwoBrokers implements AutoCloseable {
         }
     }
 
-    TestCluster cluster() {
+    public TestCluster cluster() {
         return cluster;
     }
 
-    CatalogueServer catalogue() {
+    public CatalogueServer catalogue() {
         return catalogue;
     }
 
-    Broker broker(int id) {
+    public Broker broker(int id) {
         return cluster.broker(id);
     }
 
-    TieredTopic create(TopicSpec spec) {
+    public TieredTopic create(TopicSpec spec) {
         return cluster.create(spec);
     }
 
     /** Removes the partition's summary from the catalogue, by hand. */
-    void loseSummary(TieredTopic topic) {
+    public void loseSummary(TieredTopic topic) {
         catalogue.loseSummary(
                 KafkaMapping.key(cluster.clusterId(), new TopicIdPartition(topic.id(), topic.partition(0))));
     }
 
     /** Removes the highest offset of the partition's first epoch from the catalogue, by hand. */
-    void loseHighestOffset(TieredTopic topic) {
+    public void loseHighestOffset(TieredTopic topic) {
         catalogue.loseHighestOffset(
                 KafkaMapping.key(cluster.clusterId(), new TopicIdPartition(topic.id(), topic.partition(0))), 0);
     }
 
     /** Returns the packaged command, with the owner's login. */
-    CoordinationState coordination() {
+    public CoordinationState coordination() {
         try (StoreAdministration administration = catalogue.administration()) {
             return administration.coordination(cluster.clusterId()).orElseThrow();
         }
     }
 
-    ShelfmarkCommand command() {
+    public ShelfmarkCommand command() {
         return ShelfmarkCommand.in(
                 cluster.directory().resolve("tool"), catalogue.ownerSettings(), cluster.bootstrapServers());
     }
 
     /** Runs a command for one topic, with the owner's login, the brokers and the bucket. */
-    ShelfmarkCommand.Result shelfmark(String command, TieredTopic topic) {
+    public ShelfmarkCommand.Result shelfmark(String command, TieredTopic topic) {
         Path tool = command().directory();
         String line = command + " --topic " + topic.name() + " --config " + tool.resolve(ShelfmarkCommand.CONFIG)
                 + " --bootstrap-server " + cluster.bootstrapServers() + " --bucket "
@@ -99,11 +99,11 @@ final class TwoBrokers implements AutoCloseable {
     }
 
     /** Every record that the catalogue has of a partition, those of deleted segments included. */
-    List<SegmentRecord> records(TieredTopic topic) {
+    public List<SegmentRecord> records(TieredTopic topic) {
         return catalogue.records(cluster.clusterId(), topic.id(), 0);
     }
 
-    Set<String> ids(TieredTopic topic, SegmentState state) {
+    public Set<String> ids(TieredTopic topic, SegmentState state) {
         return records(topic).stream()
                 .filter(record -> record.state() == state)
                 .map(record -> TextualId.of(record.segmentId()))
@@ -111,7 +111,7 @@ final class TwoBrokers implements AutoCloseable {
     }
 
     /** Asserts that each object has a record, and each readable segment an object. */
-    void assertCatalogueMatchesRemoteTier(TieredTopic topic) {
+    public void assertCatalogueMatchesRemoteTier(TieredTopic topic) {
         Set<String> live = records(topic).stream()
                 .filter(record -> record.state().live())
                 .map(record -> TextualId.of(record.segmentId()))
@@ -123,7 +123,7 @@ final class TwoBrokers implements AutoCloseable {
     }
 
     /** Waits until a partition has no objects and only records of deleted segments. */
-    void awaitAllDeleted(TieredTopic topic) {
+    public void awaitAllDeleted(TieredTopic topic) {
         eventually("every remote segment of " + topic + " to be deleted", () -> {
             assertThat(topic.remoteSegments(0)).isEmpty();
             assertThat(records(topic))
@@ -132,7 +132,7 @@ final class TwoBrokers implements AutoCloseable {
         });
     }
 
-    static void eventually(String what, ThrowingRunnable assertion) {
+    public static void eventually(String what, ThrowingRunnable assertion) {
         Awaitility.await(what)
                 .atMost(SETTLED)
                 .pollInterval(Duration.ofMillis(200))

@@ -1,5 +1,2 @@
-/** Tests with real brokers and a real database. */
-@NullMarked
+/** What the tests with real brokers share. The tests themselves are in the subpackages, by subject. */
 package dev.shelfmark.compat.broker;
-
-import org.jspecify.annotations.NullMarked;

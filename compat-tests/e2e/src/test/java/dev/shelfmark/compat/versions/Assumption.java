@@ -22,7 +22,7 @@ record Assumption(String text, List<String> tests) {
 
     private static final Pattern NAME = Pattern.compile("`([\\w.]+)`");
     private static final List<String> PACKAGES =
-            List.of("dev.shelfmark.compat.broker", "dev.shelfmark.compat.versions");
+            List.of("dev.shelfmark.compat.broker.assumptions", "dev.shelfmark.compat.versions");
 
     static List<Assumption> ofThePage() throws IOException {
         return Files.readAllLines(Checkout.root().resolve(PAGE)).stream()

@@ -20,8 +20,8 @@ public final class TestKafka {
 
     private static final List<String> CLASSES = List.of(
             "dev.shelfmark.compat.versions.KafkaApiTest",
-            "dev.shelfmark.compat.broker.KafkaVersionsBrokerTest",
-            "dev.shelfmark.compat.broker.OwnManagerBrokerTest");
+            "dev.shelfmark.compat.broker.assumptions.KafkaVersionsBrokerTest",
+            "dev.shelfmark.compat.broker.assumptions.OwnManagerBrokerTest");
 
     private TestKafka() {}
 

@@ -1,0 +1,424 @@
+package dev.shelfmark.compat.broker.joins;
+
+import static dev.shelfmark.compat.broker.TwoBrokers.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.compat.broker.Broker;
+import dev.shelfmark.compat.broker.FileTrees;
+import dev.shelfmark.compat.broker.GuideShell;
+import dev.shelfmark.compat.broker.Kafka;
+import dev.shelfmark.compat.broker.Ledger;
+import dev.shelfmark.compat.broker.ShelfmarkCommand;
+import dev.shelfmark.compat.broker.StalledJoins;
+import dev.shelfmark.compat.broker.TestCluster;
+import dev.shelfmark.compat.broker.TieredTopic;
+import dev.shelfmark.compat.broker.TopicSpec;
+import dev.shelfmark.compat.broker.assumptions.ClusterUnderTest;
+import dev.shelfmark.compat.broker.assumptions.KafkaVersionsBrokerTest;
+import dev.shelfmark.compat.broker.monitor.Accidents;
+import dev.shelfmark.compat.harness.SkippedBackEnds;
+import dev.shelfmark.compat.remote.StorageControl;
+import dev.shelfmark.compat.remote.StoragePoint;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Node;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Broker 2 of three gets replicas while it cannot read the bucket, and is restarted to correct that. */
+@Tag("long-commands")
+@Timeout(1200)
+@ParameterizedClass(name = "{0}")
+@MethodSource("clusters")
+final class StalledJoinBrokerTest {
+
+    private static final int PER_EPOCH = 200;
+    private static final int RECORDS = 3 * PER_EPOCH;
+    private static final String PROTECTION = "rlmm.config.retention.protection.enable";
+
+    private final ClusterUnderTest shared;
+    private final Map<TieredTopic, Ledger> ledgers = new HashMap<>();
+    private Broker late;
+    private StalledJoins joins;
+    private LateReplicasGuide guide;
+
+    @TempDir
+    private Path directory;
+
+    StalledJoinBrokerTest(ClusterUnderTest shared) {
+        this.shared = shared;
+    }
+
+    static Stream<ClusterUnderTest> clusters() {
+        return KafkaVersionsBrokerTest.namedOr("4.4.0,3.9.2")
+                .map(kafka -> new ClusterUnderTest(kafka, "stalled-join", StalledJoinBrokerTest::start));
+    }
+
+    private static TestCluster start(ClusterUnderTest parts) {
+        return TestCluster.builder()
+                .kafka(parts.kafka())
+                .brokers(3)
+                .twoLogDirectories()
+                // So that a kill always comes before the next checkpoint.
+                .brokerConfig("log.flush.start.offset.checkpoint.interval.ms", "3600000")
+                .nodeConfig("broker.session.timeout.ms", "9000")
+                .catalogue(parts.catalogue().brokerProperties())
+                .startAsNew(parts.catalogue());
+    }
+
+    @BeforeEach
+    void startBrokers() {
+        SkippedBackEnds.abortIfNamed("postgres");
+        late = shared.withAllBrokers().broker(2);
+        joins = new StalledJoins(late);
+        guide = new LateReplicasGuide(new GuideShell(shared.cluster(), shared.kafka(), directory), "\\S+");
+    }
+
+    @AfterEach
+    void deleteTopics() {
+        ledgers.values().forEach(Ledger::close);
+        ledgers.keySet().forEach(TieredTopic::delete);
+    }
+
+    @Test
+    void lateLeadersDeleteNothingAndOneProcedureCuresTheBroker() throws IOException {
+        TieredTopic busy = inThreeEpochs("busy", 1, 3);
+        TieredTopic idle = fullyTiered(inThreeEpochs("idle", 1, 3));
+        TieredTopic moved = inThreeEpochs("moved", 1, 2);
+        TieredTopic alone = inThreeEpochs("alone", 1, 3);
+        TieredTopic unproven = inThreeEpochs("unproven", 1, 3);
+        List<TieredTopic> led = List.of(busy, idle, moved, alone);
+        List.of(busy, moved).forEach(topic -> topic.configure("min.insync.replicas", "2"));
+        joins.reassign(alone, 2);
+        becomeLate(List.of(busy, idle, unproven), moved);
+        alone.awaitInSync(0, Set.of(2));
+
+        awaitWarning("late follower of 4 partitions (busy-0, idle-0, moved-0, and others");
+        assertThat(late.logLines("(busy-0, idle-0, moved-0, unproven-0)")).isNotEmpty();
+
+        Map<TieredTopic, Set<String>> objects = objectsOf(led);
+        electLate(busy, idle, moved);
+        List.of(busy, moved, alone).forEach(topic -> ledger(topic).write(PER_EPOCH));
+        awaitWarning("late leader of 4 partitions");
+        killAndRestart();
+        electLate(busy, idle, moved);
+        awaitWarning("late leader of 4 partitions");
+        assertThat(guide.collectLate()).hasSize(5);
+        assertThat(led).allSatisfy(topic -> assertThat(topic.offsets(0).start()).isZero());
+        objects.forEach((topic, before) -> assertThat(topic.remoteSegments(0)).containsAll(before));
+        assertThat(alone.remoteSegments(0)).isEqualTo(objects.get(alone));
+
+        removeWhatCanBeSpared(unproven);
+        guide.lendSpareReplicas();
+        guide.readAndRemove();
+        guide.addBack();
+        saveAndGiveUpTheEarlierRecords(alone);
+        assertThat(guide.collectLate()).isEmpty();
+        guide.restoreLists();
+
+        eventually(
+                "the spare replica to go", () -> assertThat(replicasOf(moved)).containsExactly(2, 1));
+        for (TieredTopic topic : List.of(busy, idle, moved, unproven)) {
+            electLate(topic);
+            assertTiers(topic);
+            assertThat(topic.offsets(0).start()).isZero();
+            assertThat(ledger(topic).verify().records()).isEqualTo(ledger(topic).size());
+        }
+        assertThat(guide.suspectsOf(late)).doesNotContain("busy-0", "idle-0", "moved-0", "unproven-0");
+        shelfmark("check --topic busy").exits(0);
+        assertThat(joins.notes()).isEmptyFile();
+    }
+
+    /** The leader then answers the fetcher's old offset with "out of range", so Kafka gives up the join by itself. */
+    @Test
+    void aReplicaThatADeletionHasMadeLateWaitsToo() {
+        TieredTopic topic = inThreeEpochs("overtaken", 1, 3);
+        joins.reassign(topic, 1, 3, 2);
+        Accidents.deleteRecordsBefore(topic, 1);
+        topic.awaitInSync(0, Set.of(1, 2, 3));
+        joins.correctAccess(topic);
+
+        electLate(topic);
+        awaitWarning("late leader of 1 partition (overtaken-0)");
+
+        topic.lead(0, 1, List.of(1, 3, 2));
+        assertThat(topic.offsets(0).start()).isEqualTo(1);
+        assertThat(ledger(topic).verify(1, "read_uncommitted").records()).isEqualTo(RECORDS - 1);
+    }
+
+    private void removeWhatCanBeSpared(TieredTopic unproven) throws IOException {
+        StorageControl storage = shared.cluster().broker(1).storage().of(unproven.name());
+        storage.failAt(StoragePoint.BEFORE_READ);
+        guide.elect();
+        guide.readAndRemove();
+        storage.release(StoragePoint.BEFORE_READ);
+
+        assertThat(guide.survey())
+                .isEqualTo(Map.of(
+                        "busy-0", "removed",
+                        "idle-0", "removed",
+                        "moved-0", "too-few-replicas",
+                        "alone-0", "all-late",
+                        "unproven-0", "ready"));
+    }
+
+    @Test
+    void anAdditionalReplicaRescuesAPartitionWhoseLateLeaderHadFollowedForLong() throws IOException {
+        TieredTopic topic = inThreeEpochs("rescued", 1, 3);
+        joins.reassign(topic, 1, 3, 2);
+        restartWithAccess();
+        topic.awaitInSync(0, Set.of(1, 2, 3));
+        assertTiers(topic);
+        eventually(
+                "the late replica's local retention",
+                () -> assertThat(late.baseOffsets(topic.partition(0))).allMatch(offset -> offset > RECORDS));
+        topic.moveTo(0, List.of(2));
+        guide.collectLate();
+
+        guide.tryAdditionalReplicas();
+        topic.awaitInSync(0, Set.of(2, 3));
+        guide.elect();
+
+        topic.awaitLeader(0, broker -> broker.id() == 3);
+        assertThat(ledger(topic).verify().records()).isEqualTo(RECORDS + PER_EPOCH);
+    }
+
+    private void saveAndGiveUpTheEarlierRecords(TieredTopic topic) throws IOException {
+        guide.tryAdditionalReplicas();
+        eventually(
+                "the attempt to fail",
+                () -> assertThat(shared.cluster()
+                                .broker(3)
+                                .logLines("previous remote log segment metadata was not found"))
+                        .anyMatch(line -> line.contains(topic.name())));
+        guide.withdrawStuckReplicas();
+
+        String shelfmark = "SHELFMARK_CONFIG='" + auditorsFile() + "' '" + ShelfmarkCommand.launcher() + "'";
+        List<Path> dumps = guide.save(shelfmark, late);
+        guide.deleteSaved();
+
+        assertTiers(topic);
+        assertThat(dumps).hasSize(1);
+        int saved = Files.readAllLines(dumps.get(0)).size();
+        assertThat(topic.offsets(0).start()).isEqualTo(saved);
+        assertThat(saved + ledger(topic).verify(saved, "read_uncommitted").records())
+                .isEqualTo(ledger(topic).size());
+    }
+
+    @Test
+    void withoutTheProtectionTheSameHistoriesLoseRecords() throws IOException {
+        TieredTopic busy = inThreeEpochs("lost-busy", 1, 3);
+        TieredTopic idle = fullyTiered(inThreeEpochs("lost-idle", 1, 3));
+        TieredTopic moved = inThreeEpochs("lost-moved", 1, 2);
+        Path versions = Files.createDirectory(directory.resolve("versions"));
+        copyMissing(Accidents.objectsOf(idle), versions);
+        late.configure(PROTECTION, "false");
+        try {
+            becomeLate(List.of(busy, idle), moved);
+
+            electLate(busy, idle, moved);
+
+            busy.await(0, "shortened", now -> now.start() > PER_EPOCH);
+            moved.await(0, "shortened", now -> now.start() > PER_EPOCH);
+            idle.await(0, "emptied", now -> now.start() == RECORDS);
+            eventually(
+                    "the objects to go",
+                    () -> assertThat(idle.remoteSegments(0)).isEmpty());
+            assertThat(guide.suspectsOf(late)).contains("lost-busy-0", "lost-idle-0", "lost-moved-0");
+            assertThat(new LateEpochsGuide(idle, shared.kafka()).allowsDeletionBefore(RECORDS))
+                    .as("whether the guide takes the live records for expired ones")
+                    .isFalse();
+            assertThat(asInTheGuide("troubleshooting.md", "history", idle)
+                            .exits(0)
+                            .output())
+                    .contains("broker id: 2");
+            copyMissing(versions, Accidents.objectsOf(idle));
+            TieredTopic restored =
+                    shared.create(TopicSpec.named("restored", 1).with("internal.segment.bytes", "104857600"));
+            shelfmark("restore topic --broker-config " + late.propertiesFile()
+                            + " --to restored --yes --topic lost-idle")
+                    .exits(0);
+            assertThat(restored.offsets(0).end()).isEqualTo(RECORDS);
+            restored.delete();
+        } finally {
+            late.unset(PROTECTION);
+            shared.cluster().restart(late);
+        }
+    }
+
+    /** The deletion ends exactly where the replica has joined, so the files look just like those of a late replica. */
+    @Test
+    void aReplicaThatHasJoinedGoesOnAlthoughAKillUndoesADeletion() throws IOException {
+        TieredTopic topic = inThreeEpochs("healthy", 1, 3);
+        long joinedAt = topic.offsets(0).localStart();
+        topic.moveTo(0, List.of(2));
+        eventually("the note to go", () -> assertThat(joins.notes()).isEmptyFile());
+        Set<String> objects = topic.remoteSegments(0);
+        StorageControl storage = late.storage().of(topic.name());
+        storage.failAt(StoragePoint.BEFORE_DELETE);
+        Accidents.deleteRecordsBefore(topic, joinedAt);
+        assertThat(guide.findLateOn(late)).isEmpty();
+
+        killAndRestart();
+
+        assertTiers(topic);
+        assertThat(guide.findLateOn(late)).containsExactly("healthy 0 2 " + joinedAt);
+        storage.release(StoragePoint.BEFORE_DELETE);
+        eventually(
+                "retention to run",
+                () -> assertThat(topic.remoteSegments(0).containsAll(objects)).isFalse());
+    }
+
+    @Test
+    void cancellingAStalledJoinOrMoveLeavesNoNote() throws IOException {
+        TieredTopic joined = inThreeEpochs("cancelled-join", 1, 3);
+        TieredTopic moved = inThreeEpochs("cancelled-move", 1, 2);
+        joins.reassign(joined, 1, 2);
+        Path disk = joins.moveToTheOtherDisk(moved).getParent();
+        assertThat(joins.notes()).content().contains(joined.name(), moved.name());
+        asInTheGuide("production.md", "check --topic", joined).exits(1);
+
+        guide.cancel("{\"topic\":\"cancelled-join\",\"partition\":0,\"replicas\":[1,2]},"
+                + "{\"topic\":\"cancelled-move\",\"partition\":0,\"replicas\":[1,2],\"log_dirs\":[\"any\",\"" + disk
+                + "\"]}");
+
+        eventually("the notes to go", () -> assertThat(joins.notes()).isEmptyFile());
+        assertThat(replicasOf(joined)).containsExactlyInAnyOrder(1, 3);
+        joins.correctAccess(joined);
+        eventually(
+                "a clean check",
+                () -> assertThat(asInTheGuide("production.md", "check --topic", joined))
+                        .matches(result -> result.exit() == 0 && result.output().contains("only opened")));
+    }
+
+    private TieredTopic inThreeEpochs(String name, int first, int second) {
+        TieredTopic topic = shared.create(TopicSpec.named(name, first, second));
+        ledgers.put(topic, new Ledger(topic, 0));
+        for (List<Integer> replicas : List.of(List.of(first, second), List.of(second, first), List.of(first, second))) {
+            topic.lead(0, replicas.get(0), replicas);
+            assertTiers(topic);
+        }
+        return topic;
+    }
+
+    private void assertTiers(TieredTopic topic) {
+        ledger(topic).write(PER_EPOCH);
+        topic.awaitTiered(0);
+    }
+
+    private static TieredTopic fullyTiered(TieredTopic topic) {
+        topic.configure("local.retention.ms", "1000");
+        topic.await(0, "tiered although it is idle", now -> now.localStart() == now.end());
+        topic.configure("local.retention.ms", "-2");
+        return topic;
+    }
+
+    private void becomeLate(List<TieredTopic> joined, TieredTopic moved) {
+        joined.forEach(topic -> joins.reassign(topic, 1, 3, 2));
+        Path folder = joins.moveToTheOtherDisk(moved);
+        restartWithAccess();
+        joined.forEach(topic -> topic.awaitInSync(0, Set.of(1, 2, 3)));
+        eventually("the move to end", () -> assertThat(folder).exists());
+    }
+
+    private void restartWithAccess() {
+        late.stop();
+        ledgers.keySet().forEach(joins::correctAccess);
+        shared.withAllBrokers();
+    }
+
+    private void killAndRestart() {
+        late.kill();
+        shared.cluster().awaitDown(late);
+        shared.withAllBrokers();
+    }
+
+    private void electLate(TieredTopic... topics) {
+        for (TieredTopic topic : topics) {
+            topic.lead(
+                    0,
+                    2,
+                    Stream.concat(Stream.of(2), replicasOf(topic).stream())
+                            .distinct()
+                            .toList());
+        }
+    }
+
+    private List<Integer> replicasOf(TieredTopic topic) {
+        var described = shared.cluster().admin().describeTopics(List.of(topic.name()));
+        return Kafka.answer(described.allTopicNames(), "describing a topic").values().stream()
+                .flatMap(description -> description.partitions().get(0).replicas().stream())
+                .map(Node::id)
+                .toList();
+    }
+
+    private static Map<TieredTopic, Set<String>> objectsOf(List<TieredTopic> topics) {
+        return topics.stream().collect(Collectors.toMap(Function.identity(), topic -> topic.remoteSegments(0)));
+    }
+
+    private Ledger ledger(TieredTopic topic) {
+        return Objects.requireNonNull(ledgers.get(topic));
+    }
+
+    private void awaitWarning(String words) {
+        eventually(
+                "the warning",
+                () -> assertThat(shelfmark("check --no-probe --output csv")
+                                .output()
+                                .lines())
+                        .anySatisfy(
+                                line -> assertThat(line).contains("SAFEGUARD_OFF", ",error,", "broker 2: ", words)));
+    }
+
+    private static void copyMissing(Path from, Path to) throws IOException {
+        for (String name : FileTrees.names(from)) {
+            if (!Files.exists(to.resolve(name))) {
+                Files.copy(from.resolve(name), to.resolve(name));
+            }
+        }
+    }
+
+    private ShelfmarkCommand.Result asInTheGuide(String page, String beginning, TieredTopic topic) throws IOException {
+        String line = Pattern.compile("shelfmark (" + beginning + "[^`\n]*)")
+                .matcher(GuideShell.page(page))
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1);
+        return shelfmark(line.replace("orders --partition 7", topic.name() + " --partition 0")
+                .replace("broker:9092", shared.cluster().bootstrapServers())
+                .replaceFirst("\\S*server.properties", late.propertiesFile().toString()));
+    }
+
+    private ShelfmarkCommand.Result shelfmark(String arguments) {
+        String line = arguments + " --config " + auditorsFile();
+        ShelfmarkCommand.Result result = ShelfmarkCommand.inProcess(Clock.systemUTC(), line.split(" ", -1));
+        System.out.println("$ shelfmark " + arguments + "\n" + result.output());
+        return result;
+    }
+
+    private Path auditorsFile() {
+        Path file = directory.resolve("auditor.properties");
+        Map<String, String> settings = new HashMap<>(shared.catalogue().auditorSettings());
+        settings.put("kafka.bootstrap.servers", shared.cluster().bootstrapServers());
+        FileTrees.writeProperties(file, settings);
+        return file;
+    }
+}

@@ -1,0 +1,2 @@
+/** Migrations and rollbacks on real brokers. */
+package dev.shelfmark.compat.broker.migration;

@@ -1,0 +1,212 @@
+package dev.shelfmark.compat.broker.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.shelfmark.compat.broker.Broker;
+import dev.shelfmark.compat.broker.FileTrees;
+import dev.shelfmark.compat.broker.GuideShell;
+import dev.shelfmark.compat.broker.Kafka;
+import dev.shelfmark.compat.broker.Ledger;
+import dev.shelfmark.compat.broker.ShelfmarkCommand;
+import dev.shelfmark.compat.broker.TestCluster;
+import dev.shelfmark.compat.broker.TieredTopic;
+import dev.shelfmark.compat.broker.TopicSpec;
+import dev.shelfmark.compat.broker.TwoBrokers;
+import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
+import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
+import dev.shelfmark.tool.support.console.Json;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code restore topic} says which records it cannot copy, and the ways out that it advises work. */
+@Tag("long-commands")
+final class LeftOutRecordsBrokerTest {
+
+    private final Path directory;
+
+    LeftOutRecordsBrokerTest(@TempDir Path directory) {
+        this.directory = directory;
+    }
+
+    @Test
+    void theOldRecordsOfAPartitionThatHasStartedAgainCanBeRead() throws IOException {
+        try (JdbcCatalogue catalogue = JdbcCatalogue.start();
+                JdbcCatalogue scratch = JdbcCatalogue.start();
+                TestCluster cluster = TestCluster.builder()
+                        .brokers(2)
+                        .catalogue(catalogue.brokerProperties())
+                        .startAsNew(catalogue)) {
+            TieredTopic topic =
+                    cluster.create(TopicSpec.named("orders", 2).with("unclean.leader.election.enable", "true"));
+            writeWithinAnotherProducersTransaction(topic);
+            long oldRecords = topic.awaitTiered(0).latestTiered() + 1;
+            String[] warning = {topic.remoteSegments(0).size() + " segments of orders-0", "0 to " + (oldRecords - 1)};
+            Path versions = directory.resolve("versions");
+            FileTrees.copy(cluster.remoteTier(), versions);
+
+            returnEmpty(cluster, cluster.broker(2));
+            TwoBrokers.eventually("the segments to be deleted", () -> {
+                assertThat(topic.remoteSegments(0)).isEmpty();
+                assertThat(restore(cluster).exits(1).output()).contains(warning);
+            });
+            try (Ledger ledger = new Ledger(topic, 0)) {
+                ledger.write(150);
+            }
+            topic.awaitTiered(0);
+            assertThat(restore(cluster).exits(1).output()).contains(warning);
+
+            Path oldObjects = undeleteAndCopy(cluster, versions);
+            List<String> records = readWithAScratchCatalogue(cluster, scratch, oldObjects);
+
+            assertThat(records).hasSize(Math.toIntExact(oldRecords));
+            assertThat(Json.MAPPER.readTree(records.get(0)).get("value").binaryValue())
+                    .asString()
+                    .isEqualTo("open");
+        }
+    }
+
+    /** The transaction ends in the active segment, so a reader of committed records would stop at offset 0. */
+    private static void writeWithinAnotherProducersTransaction(TieredTopic topic) {
+        Map<String, Object> settings =
+                Map.of("bootstrap.servers", topic.cluster().bootstrapServers(), "transactional.id", topic.name());
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+                Ledger ledger = new Ledger(topic, 0)) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            Kafka.answer(producer.send(new ProducerRecord<>(topic.name(), 0, "open", "open")), "writing to " + topic);
+            ledger.write(300);
+            producer.commitTransaction();
+        }
+    }
+
+    private static void returnEmpty(TestCluster cluster, Broker broker) {
+        broker.stop();
+        FileTrees.delete(broker.data());
+        broker.format(cluster.clusterId(), List.of());
+        broker.start();
+        cluster.awaitUp(broker);
+    }
+
+    /** Brings back the objects that restore-topic.md's command lists, and returns a bucket that has only those. */
+    private static Path undeleteAndCopy(TestCluster cluster, Path versions) throws IOException {
+        String segments = GuideShell.block("restore-topic.md", "shelfmark segments");
+        String[] arguments = arguments(
+                segments + " --output json --config " + cluster.broker(1).propertiesFile());
+        String listing = ShelfmarkCommand.inProcess(Clock.systemUTC(), new StringWriter(), arguments)
+                .exits(0)
+                .output();
+        Path copy = versions.resolveSibling("old-objects");
+        for (JsonNode keys : Json.MAPPER.readTree(listing).findValues("objectKeys")) {
+            for (JsonNode key : keys) {
+                for (Path bucket : List.of(cluster.remoteTier(), copy)) {
+                    Path object = bucket.resolve(key.asText());
+                    Files.createDirectories(object.getParent());
+                    Files.copy(versions.resolve(key.asText()), object);
+                }
+            }
+        }
+        return copy;
+    }
+
+    /** Runs the block of repair.md, without its upper limit for the offsets. */
+    private List<String> readWithAScratchCatalogue(TestCluster cluster, CatalogueServer scratch, Path bucket)
+            throws IOException {
+        Path settings = directory.resolve("scratch.properties");
+        FileTrees.writeProperties(settings, scratch.ownerSettings());
+        List<String> commands = GuideShell.block("repair.md", "scratch.properties")
+                .replace("\\\n", "")
+                .replace("scratch.properties", settings.toString())
+                .replace(
+                        "reviewed.properties",
+                        cluster.broker(1).propertiesFile().toString())
+                .replace("MkU3OEVBNTcwNTJENDM2Qg", cluster.clusterId())
+                .replace("--cluster ", "--cluster=")
+                .replace("s3://tiered", bucket + " --aiven-custom-metadata REMOTE_SIZE,OBJECT_KEY")
+                .replace(" --to-offset 4999", "")
+                .lines()
+                .toList();
+        run(commands.get(0)).exits(0);
+        run(commands.get(1)).exits(0);
+        return run(commands.get(2))
+                .exits(1)
+                .output()
+                .lines()
+                .filter(line -> line.startsWith("{"))
+                .toList();
+    }
+
+    @Test
+    void describeOnTheOldNameIsEnoughToTellAHiddenTopicFromADeletedOne() {
+        try (JdbcCatalogue catalogue = JdbcCatalogue.start();
+                TestCluster cluster = TestCluster.builder()
+                        .catalogue(catalogue.brokerProperties())
+                        .brokerConfig(
+                                "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer")
+                        .brokerConfig("allow.everyone.if.no.acl.found", "true")
+                        .startAsNew(catalogue)) {
+            TieredTopic topic = cluster.create(TopicSpec.named("orders", 1));
+            TieredTopic target =
+                    cluster.create(new TopicSpec("copy", List.of(List.of(1)), Map.of("retention.ms", "-1")));
+            try (Ledger ledger = new Ledger(topic, 0)) {
+                ledger.write(300);
+            }
+            topic.awaitTiered(0);
+            // These records lie within the first segment, whose objects therefore stay.
+            Kafka.answer(
+                    cluster.admin()
+                            .deleteRecords(Map.of(topic.partition(0), RecordsToDelete.beforeOffset(3)))
+                            .all(),
+                    "deleting records");
+
+            grantDescribe(topic, "User:somebody-else");
+            TwoBrokers.eventually(
+                    "the topic to be hidden",
+                    () -> assertThat(restore(cluster).output()).contains("Describe on the literal name orders"));
+
+            grantDescribe(topic, "User:ANONYMOUS");
+            TwoBrokers.eventually(
+                    "the grant", () -> assertThat(restore(cluster).exit()).isZero());
+            assertThat(target.offsets(0).end()).isEqualTo(3);
+        }
+    }
+
+    private static void grantDescribe(TieredTopic topic, String principal) {
+        AclBinding acl = new AclBinding(
+                new ResourcePattern(ResourceType.TOPIC, topic.name(), PatternType.LITERAL),
+                new AccessControlEntry(principal, "*", AclOperation.DESCRIBE, AclPermissionType.ALLOW));
+        Kafka.answer(topic.cluster().admin().createAcls(List.of(acl)).all(), "granting Describe");
+    }
+
+    private static ShelfmarkCommand.Result restore(TestCluster cluster) {
+        return run("shelfmark restore topic --topic orders --to copy --yes --bootstrap-server "
+                + cluster.bootstrapServers() + " --config " + cluster.broker(1).propertiesFile());
+    }
+
+    private static ShelfmarkCommand.Result run(String line) {
+        return ShelfmarkCommand.inProcess(Clock.systemUTC(), arguments(line));
+    }
+
+    private static String[] arguments(String line) {
+        return line.replaceFirst("shelfmark ", "").split(" +", -1);
+    }
+}

@@ -1,0 +1,2 @@
+/** What retention deletes on real brokers. */
+package dev.shelfmark.compat.broker.retention;
