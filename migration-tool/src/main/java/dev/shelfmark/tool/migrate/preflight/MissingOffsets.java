@@ -54,7 +54,7 @@ public final class MissingOffsets {
     /** Like {@link #find(Migration, Runnable)}, but only in the wanted partitions, whose leaders must all answer. */
     public static List<Coverage.Gap> find(Migration run, Runnable catchUp, Predicate<TopicIdPartition> wanted) {
         Map<TopicIdPartition, Long> lastMissing = new HashMap<>();
-        gaps(run, wanted).forEach(gap -> lastMissing.merge(gap.partition(), gap.end(), Math::max));
+        gaps(run, wanted).forEach(gap -> lastMissing.merge(gap.partition(), gap.last(), Math::max));
         if (lastMissing.isEmpty()) {
             return List.of();
         }

@@ -150,7 +150,7 @@ final class MissingRecords {
             long logStart = log == null || log.start() < 0 ? gap.start() : log.start();
             boolean beginsLog = gap.start() <= firstCovered.getOrDefault(gap.partition(), logStart);
             if (beginsLog) {
-                firstCovered.put(gap.partition(), gap.end() + 1);
+                firstCovered.put(gap.partition(), gap.end());
             }
             parts.addAll(split(gap, beginsLog));
         }
@@ -162,7 +162,7 @@ final class MissingRecords {
 
     private List<Part> split(Coverage.Gap gap, boolean beginsLog) {
         PartitionKey key = run.key(gap.partition());
-        Range<Long> offsets = Range.closedOpen(gap.start(), gap.end() + 1);
+        Range<Long> offsets = Range.closedOpen(gap.start(), gap.end());
         RangeSet<Long> inBucket = offsetsIn(rebuildable, key);
         Map<Range<Long>, Place> places = new HashMap<>();
         inBucket.subRangeSet(offsets).asRanges().forEach(range -> places.put(range, Place.BUCKET));

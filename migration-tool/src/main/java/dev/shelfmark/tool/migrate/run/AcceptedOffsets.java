@@ -38,6 +38,6 @@ public final class AcceptedOffsets {
     }
 
     private static Range<Long> offsets(Coverage.Gap gap) {
-        return Range.closedOpen(gap.start(), gap.end() + 1);
+        return Range.closedOpen(gap.start(), gap.end());
     }
 }

@@ -118,7 +118,7 @@ public final class GapRules {
                 ? Objects.requireNonNull(snapshot.tiered()).localStart()
                 : Long.MAX_VALUE;
         List<Finding> findings = new ArrayList<>();
-        for (Coverage.Gap gap : Coverage.splitAt(localStart, snapshot.partition(), start, end)) {
+        for (Coverage.Gap gap : Coverage.splitAt(localStart, snapshot.partition(), start, end + 1)) {
             findings.add(finding(snapshot, gap, epoch));
         }
         return findings;
@@ -168,8 +168,8 @@ public final class GapRules {
         Finding finding = Finding.of(
                         cause,
                         snapshot.place(),
-                        "no readable segment holds offsets " + gap.start() + " to " + gap.end())
-                .withOffsets(gap.start(), gap.end(), epoch);
+                        "no readable segment holds offsets " + gap.start() + " to " + gap.last())
+                .withOffsets(gap.start(), gap.last(), epoch);
         return cause == FindingCause.GAP && snapshot.objects() != null ? finding.withAdvice(AFTER_SEARCH) : finding;
     }
 }

@@ -50,17 +50,22 @@ public final class Coverage {
         LOCAL
     }
 
-    /** A range of offsets, including {@code end}, that is not in any readable segment of the catalogue. */
+    /** A range of offsets that is not in any readable segment of the catalogue. Like every range, it excludes its end. */
     public record Gap(TopicIdPartition partition, long start, long end, Position position) {
+        /** Returns the last missing offset, which is what messages and findings show. */
+        public long last() {
+            return end - 1;
+        }
+
         @Override
         public String toString() {
-            return partition.topicPartition() + " (offsets " + start + " to " + end + ")";
+            return partition.topicPartition() + " (offsets " + start + " to " + last() + ")";
         }
     }
 
     /** Returns how many offsets the gaps have together. */
     public static long count(List<Gap> gaps) {
-        return gaps.stream().mapToLong(gap -> gap.end() - gap.start() + 1).sum();
+        return gaps.stream().mapToLong(gap -> gap.end() - gap.start()).sum();
     }
 
     private Coverage() {}
@@ -170,25 +175,25 @@ public final class Coverage {
         while (next < tiered.end() && segments.hasNext()) {
             SegmentRecord segment = segments.next();
             if (segment.state() == SegmentState.COPY_SEGMENT_FINISHED) {
-                long end = Math.min(segment.startOffset(), tiered.end()) - 1;
+                long end = Math.min(segment.startOffset(), tiered.end());
                 gaps.addAll(splitAt(tiered.localStart(), partition, next, end));
                 next = Math.max(next, segment.endOffset() + 1);
             }
         }
-        gaps.addAll(splitAt(tiered.localStart(), partition, next, tiered.end() - 1));
+        gaps.addAll(splitAt(tiered.localStart(), partition, next, tiered.end()));
         return gaps;
     }
 
-    /** Splits an inclusive range at the first local offset, and returns the parts that are not empty. */
+    /** Splits a range at the first local offset, and returns the parts that are not empty. */
     public static List<Gap> splitAt(long localStart, TopicIdPartition partition, long start, long end) {
         List<Gap> parts = new ArrayList<>();
-        long remoteEnd = Math.min(end, localStart - 1);
-        if (start <= remoteEnd) {
-            Position position = remoteEnd == localStart - 1 ? Position.AT_AN_END : Position.BETWEEN_SEGMENTS;
+        long remoteEnd = Math.min(end, localStart);
+        if (start < remoteEnd) {
+            Position position = remoteEnd == localStart ? Position.AT_AN_END : Position.BETWEEN_SEGMENTS;
             parts.add(new Gap(partition, start, remoteEnd, position));
         }
         long firstLocal = Math.max(start, localStart);
-        if (firstLocal <= end) {
+        if (firstLocal < end) {
             parts.add(new Gap(partition, firstLocal, end, Position.LOCAL));
         }
         return parts;
@@ -197,8 +202,8 @@ public final class Coverage {
     /** Clips a gap to the log, leaving out what retention has deleted or an unclean election has truncated. */
     private static List<Gap> within(LogRange log, Gap gap) {
         long start = Math.max(gap.start(), log.start());
-        long end = Math.min(gap.end(), log.end() - 1);
-        if (start > end) {
+        long end = Math.min(gap.end(), log.end());
+        if (start >= end) {
             return List.of();
         }
         boolean isFirst = start == log.start() && gap.position() != Position.LOCAL;

@@ -184,9 +184,9 @@ public record Expiry(
             long start = gap.start();
             if (topic != null && log != null && gap.position() != Coverage.Position.LOCAL && start <= log.start()) {
                 PartitionKey key = KafkaMapping.key(brokers.clusterId(), id);
-                start = new Expiry(topic, log, onDisk.get(id), now).firstRetained(listing, key, gap.end() + 1);
+                start = new Expiry(topic, log, onDisk.get(id), now).firstRetained(listing, key, gap.end());
             }
-            if (start <= gap.end()) {
+            if (start < gap.end()) {
                 left.add(new Coverage.Gap(id, start, gap.end(), gap.position()));
             }
         }
