@@ -297,10 +297,10 @@ final class ArchitectureTest {
         "clean, check",
         "backup, restore.files",
         "restore, backup",
-        "setup, migrate.shared migrate.strimzi",
+        "setup, check migrate.shared migrate.strimzi",
         "migrate, check setup",
         "rollback, check migrate",
-        "assess, check migrate"
+        "assess, check report migrate"
     })
     void aCommandUsesOnlyTheCommandsThatItBuildsOn(String command, String others) {
         requireOnly(command, Stream.concat(Stream.of("support", "storage"), Stream.of(others.split(" "))));
