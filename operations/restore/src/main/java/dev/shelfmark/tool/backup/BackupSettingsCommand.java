@@ -126,7 +126,9 @@ public final class BackupSettingsCommand implements Runnable {
                     topics(kafka, new TolerantLeaders(cluster)),
                     acls(kafka),
                     quotas(kafka),
-                    groups);
+                    groups,
+                    Map.of(),
+                    Map.of());
             requireReplaceable(file, backup);
             if (isIncomplete) {
                 Path aside = saveAside(backup);

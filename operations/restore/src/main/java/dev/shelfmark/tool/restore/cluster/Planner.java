@@ -193,7 +193,10 @@ final class Planner {
                 topics,
                 backup.acls(),
                 backup.quotas(),
-                new GroupPositions(backup, topics, this::note).plan());
+                new GroupPositions(backup, topics, this::note).plan(),
+                Map.of(),
+                Map.of(),
+                Plan.UNKNOWN_PARTITIONS);
         return new Proposal(plan, losses, notes(), lastSegments);
     }
 

@@ -14,6 +14,10 @@ import org.apache.kafka.common.TopicPartition;
  * @param clusterId the new cluster's id
  * @param firstProducerId higher than any producer id that the lost cluster assigned
  * @param groups the offsets to commit, by group id; each offset lies within its partition's log
+ * @param shareGroups the start offsets to set, by share group id; each offset lies within its partition's log
+ * @param shareGroupSettings the settings to give the share groups, by group id
+ * @param metadataTopicPartitions how many partitions the new brokers expect Kafka's metadata topic to have, or {@link
+ *     #UNKNOWN_PARTITIONS}
  */
 public record Plan(
         int version,
@@ -23,7 +27,13 @@ public record Plan(
         List<Topic> topics,
         List<SettingsBackup.Acl> acls,
         List<SettingsBackup.Quota> quotas,
-        Map<String, List<SettingsBackup.Position>> groups) {
+        Map<String, List<SettingsBackup.Position>> groups,
+        Map<String, List<SettingsBackup.Position>> shareGroups,
+        Map<String, Map<String, String>> shareGroupSettings,
+        int metadataTopicPartitions) {
+
+    /** The metadata topic's partition count in a plan of format 2, or if the nodes' files do not show it. */
+    public static final int UNKNOWN_PARTITIONS = 0;
 
     /** The name of the plan's file, which is written next to the nodes' directories. */
     public static final String FILE = "plan.json";
@@ -78,16 +88,31 @@ public record Plan(
 
     /** Returns a copy of the plan without the named topics and their group offsets. */
     public Plan without(Set<String> names) {
-        Map<String, List<SettingsBackup.Position>> remainingGroups = new TreeMap<>();
-        groups.forEach((group, positions) -> remainingGroups.put(
-                group,
-                positions.stream()
-                        .filter(position -> !names.contains(position.topic()))
-                        .toList()));
         List<Topic> remainingTopics =
                 topics.stream().filter(topic -> !names.contains(topic.name())).toList();
         return new Plan(
-                version, lostClusterId, clusterId, firstProducerId, remainingTopics, acls, quotas, remainingGroups);
+                version,
+                lostClusterId,
+                clusterId,
+                firstProducerId,
+                remainingTopics,
+                acls,
+                quotas,
+                without(names, groups),
+                without(names, shareGroups),
+                shareGroupSettings,
+                metadataTopicPartitions);
+    }
+
+    private static Map<String, List<SettingsBackup.Position>> without(
+            Set<String> topics, Map<String, List<SettingsBackup.Position>> groups) {
+        Map<String, List<SettingsBackup.Position>> remaining = new TreeMap<>();
+        groups.forEach((group, positions) -> remaining.put(
+                group,
+                positions.stream()
+                        .filter(position -> !topics.contains(position.topic()))
+                        .toList()));
+        return remaining;
     }
 
     public List<Partition> partitions() {

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param bootstrapServers the address at which the cluster was reached
  * @param takenAtMs when the backup began, in milliseconds since the epoch
  * @param groups the committed offsets, by group id
+ * @param shareGroups the start offsets of the share groups, by group id; their metadata is always empty
+ * @param shareGroupSettings the share groups' own settings, such as {@code share.isolation.level}, by group id
  */
 public record SettingsBackup(
         int version,
@@ -29,19 +31,22 @@ public record SettingsBackup(
         List<Topic> topics,
         List<Acl> acls,
         List<Quota> quotas,
-        Map<String, List<Position>> groups) {
+        Map<String, List<Position>> groups,
+        Map<String, List<Position>> shareGroups,
+        Map<String, Map<String, String>> shareGroupSettings) {
 
     /** An empty backup, which is used when the operator has none. */
-    public static final SettingsBackup NONE =
-            new SettingsBackup(JsonFile.VERSION, "", "", 0, List.of(), List.of(), List.of(), Map.of());
+    public static final SettingsBackup NONE = new SettingsBackup(
+            JsonFile.VERSION, "", "", 0, List.of(), List.of(), List.of(), Map.of(), Map.of(), Map.of());
 
     public String counts() {
         long unknown = topics.stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .filter(log -> !log.hasEnd())
                 .count();
-        return " (topics: " + topics.size() + ", groups: " + groups.size() + ", ACLs: " + acls.size() + ", quotas: "
-                + quotas.size() + (unknown == 0 ? "" : ", partitions with unknown offsets: " + unknown) + ")";
+        return " (topics: " + topics.size() + ", groups: " + (groups.size() + shareGroups.size()) + ", ACLs: "
+                + acls.size() + ", quotas: " + quotas.size()
+                + (unknown == 0 ? "" : ", partitions with unknown offsets: " + unknown) + ")";
     }
 
     /**
@@ -84,10 +89,18 @@ public record SettingsBackup(
     record SavedRecord(
             int partition, long timestampMs, byte[] key, byte[] value, List<Map<String, byte @Nullable []>> headers) {}
 
-    /** A partition's log start offset and log end offset. */
-    public record Log(long start, long end) {
+    /**
+     * A partition's log start offset and log end offset.
+     *
+     * @param tieredEnd the records from {@code start} up to this offset were in remote storage; -1 if none is known to be
+     */
+    public record Log(long start, long end, long tieredEnd) {
         /** Used for a partition whose leader did not answer during the backup, or that is not in the backup at all. */
         public static final Log UNKNOWN = withoutEnd(0);
+
+        public Log(long start, long end) {
+            this(start, end, -1);
+        }
 
         public static Log withoutEnd(long start) {
             return new Log(start, -1);
@@ -98,6 +111,7 @@ public record SettingsBackup(
         }
     }
 
+    /** One access control entry, with the resources that it concerns. */
     public record Acl(
             ResourceType resourceType,
             String resourceName,

@@ -76,7 +76,18 @@ class NodeWriterTest {
 
     @Test
     void aBrokerOfADynamicQuorumKnowsTheVotersWithoutTheMetadataLog(@TempDir Path to) throws Exception {
-        Plan plan = new Plan(1, "lost", Uuid.randomUuid().toString(), 0, List.of(), List.of(), List.of(), Map.of());
+        Plan plan = new Plan(
+                1,
+                "lost",
+                Uuid.randomUuid().toString(),
+                0,
+                List.of(),
+                List.of(),
+                List.of(),
+                Map.of(),
+                Map.of(),
+                Map.of(),
+                Plan.UNKNOWN_PARTITIONS);
         List<Node> nodes = List.of(
                 ofDynamicQuorum(1, "broker"), ofDynamicQuorum(2, "controller"), ofDynamicQuorum(3, "controller"));
         String user = "SCRAM-SHA-256=[name=only-for-controllers,password=secret]";

@@ -52,7 +52,16 @@ class PlannedPromisesTest {
     private Proposal propose() {
         var topic = new SettingsBackup.Topic("orders", TextualId.of(ORDERS), 3, config, inherited, logs, records);
         var backup = new SettingsBackup(
-                JsonFile.VERSION, "lost", "", 1, List.of(topic), List.of(), List.of(), Map.of("billing", positions));
+                JsonFile.VERSION,
+                "lost",
+                "",
+                1,
+                List.of(topic),
+                List.of(),
+                List.of(),
+                Map.of("billing", positions),
+                Map.of(),
+                Map.of());
         List<Node> nodes = new ArrayList<>(List.of(node("controller", 9, controllerFile)));
         for (int id = 1; id <= brokers; id++) {
             nodes.add(node("broker", id, brokerFile));

@@ -131,7 +131,9 @@ class PlannerTest {
                         "", Map.of("node.id", "" + id, "process.roles", "broker", "broker.rack", "rack-" + id / 2)))
                 .toList();
         return new Planner(
-                new SettingsBackup(1, "lost", "", BACKUP_MS, List.of(topic), List.of(), List.of(), groups), brokers);
+                new SettingsBackup(
+                        1, "lost", "", BACKUP_MS, List.of(topic), List.of(), List.of(), groups, Map.of(), Map.of()),
+                brokers);
     }
 
     private static Plan plan(Planner planner, UUID topicId, long uploadedMs) {

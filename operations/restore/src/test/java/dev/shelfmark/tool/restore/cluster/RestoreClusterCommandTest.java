@@ -288,7 +288,16 @@ class RestoreClusterCommandTest {
         JsonFile.write(
                 new ResultFile("--file", file),
                 new SettingsBackup(
-                        JsonFile.VERSION, cluster, "old:9092", 0, List.of(), List.of(), List.of(), Map.of()));
+                        JsonFile.VERSION,
+                        cluster,
+                        "old:9092",
+                        0,
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        Map.of(),
+                        Map.of(),
+                        Map.of()));
         return "--settings-backup=" + file;
     }
 
@@ -449,7 +458,16 @@ class RestoreClusterCommandTest {
         JsonFile.write(
                 new ResultFile("--file", file),
                 new SettingsBackup(
-                        JsonFile.VERSION, Shell.CLUSTER, "", 0, List.of(topic), List.of(), List.of(), Map.of()));
+                        JsonFile.VERSION,
+                        Shell.CLUSTER,
+                        "",
+                        0,
+                        List.of(topic),
+                        List.of(),
+                        List.of(),
+                        Map.of(),
+                        Map.of(),
+                        Map.of()));
         return "--settings-backup=" + file;
     }
 
@@ -498,7 +516,17 @@ class RestoreClusterCommandTest {
         var topics = Stream.of(topicIds)
                 .map(id -> new SettingsBackup.Topic("orders", id, 1, Map.of(), Set.of(), List.of(), List.of()))
                 .toList();
-        return new SettingsBackup(JsonFile.VERSION, Shell.CLUSTER, address, 0, topics, List.of(), List.of(), Map.of());
+        return new SettingsBackup(
+                JsonFile.VERSION,
+                Shell.CLUSTER,
+                address,
+                0,
+                topics,
+                List.of(),
+                List.of(),
+                Map.of(),
+                Map.of(),
+                Map.of());
     }
 
     @Test
@@ -554,7 +582,10 @@ class RestoreClusterCommandTest {
                         List.of(topic),
                         List.of(),
                         List.of(),
-                        Map.of()));
+                        Map.of(),
+                        Map.of(),
+                        Map.of(),
+                        Plan.UNKNOWN_PARTITIONS));
 
         return shell.runConfigured(List.of("restore finish --bootstrap-server new.invalid:9092"), "--from=" + to);
     }

@@ -43,7 +43,18 @@ final class RestoredClusterTest {
         var partition = new Plan.Partition("orders", "id", 0, List.of(1), log, -1);
         var topic = new Plan.Topic("orders", "id", Map.of(), Map.of(), Set.of(), List.of(partition), List.of());
         var groups = Map.of("readers", List.of(new SettingsBackup.Position("orders", 0, 17, 0, "")));
-        return new Plan(JsonFile.VERSION, "lost", "c", 0, List.of(topic), List.of(), List.of(), groups);
+        return new Plan(
+                JsonFile.VERSION,
+                "lost",
+                "c",
+                0,
+                List.of(topic),
+                List.of(),
+                List.of(),
+                groups,
+                Map.of(),
+                Map.of(),
+                Plan.UNKNOWN_PARTITIONS);
     }
 
     private void assertWaitsFor(String partition, Consumer<RestoredCluster> step) {
