@@ -171,6 +171,10 @@
               </artifactSet>
               <relocations>
                 <relocation>
+                  <pattern>org.apache.commons.io</pattern>
+                  <shadedPattern>dev.shelfmark.shaded.org.apache.commons.io</shadedPattern>
+                </relocation>
+                <relocation>
                   <pattern>com.github.benmanes.caffeine</pattern>
                   <shadedPattern>dev.shelfmark.shaded.com.github.benmanes.caffeine</shadedPattern>
                 </relocation>

@@ -169,6 +169,10 @@
               <!-- Its users name classes of pgjdbc in jdbc.url, so those keep their names. -->
               <relocations>
                 <relocation>
+                  <pattern>org.apache.commons.io</pattern>
+                  <shadedPattern>dev.shelfmark.shaded.org.apache.commons.io</shadedPattern>
+                </relocation>
+                <relocation>
                   <pattern>com.github.benmanes.caffeine</pattern>
                   <shadedPattern>dev.shelfmark.shaded.com.github.benmanes.caffeine</shadedPattern>
                 </relocation>

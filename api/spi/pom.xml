@@ -14,6 +14,11 @@
   <description>The interface that a store implements, and its values.</description>
 
   <dependencies>
+    <!-- For the byte order marks of text files. -->
+    <dependency>
+      <groupId>commons-io</groupId>
+      <artifactId>commons-io</artifactId>
+    </dependency>
     <!-- For ConfigDef alone. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>

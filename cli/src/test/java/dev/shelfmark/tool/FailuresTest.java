@@ -112,7 +112,7 @@ class FailuresTest {
                 2,
                 "unknown key 'memory.pasword'",
                 "did you mean 'memory.password'?");
-        assertOneLine(configured("store=memory\nmemory.url=\\u00g1"), 2, "cannot be read as properties");
+        assertOneLine(configured("store=memory\nmemory.url=\\u00g1"), 2, "line 2 has");
     }
 
     private Result configured(String content) throws IOException {

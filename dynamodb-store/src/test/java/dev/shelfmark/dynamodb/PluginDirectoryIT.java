@@ -87,6 +87,7 @@ final class PluginDirectoryIT {
                         "aws-json-protocol",
                         "aws-query-protocol",
                         "caffeine",
+                        "commons-io",
                         "checksums",
                         "checksums-spi",
                         "dynamodb",

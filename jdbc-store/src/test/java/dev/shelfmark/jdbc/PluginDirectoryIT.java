@@ -34,6 +34,7 @@ final class PluginDirectoryIT {
                 .containsExactlyInAnyOrder(
                         "HikariCP",
                         "caffeine",
+                        "commons-io",
                         "geantyref",
                         "jdbi3-core",
                         "postgresql",

@@ -1,6 +1,7 @@
 package dev.shelfmark.errors;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import org.jspecify.annotations.Nullable;
 
 /** Searches an exception's chain of causes. */
@@ -64,5 +65,11 @@ public final class Causes {
             root = root.getCause();
         }
         return root;
+    }
+
+    /** Says why a file could not be used. The message of Java's most common file exceptions is just the file's name. */
+    public static String ofFile(IOException e) {
+        boolean nameOnly = e instanceof FileSystemException problem && problem.getReason() == null;
+        return nameOnly || e.getMessage() == null ? e.toString() : e.getMessage();
     }
 }

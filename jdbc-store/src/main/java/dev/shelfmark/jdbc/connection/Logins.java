@@ -1,12 +1,12 @@
 package dev.shelfmark.jdbc.connection;
 
+import dev.shelfmark.errors.Causes;
 import dev.shelfmark.jdbc.connection.CredentialsProvider.Login;
 import dev.shelfmark.text.TextFiles;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Objects;
-import java.util.Optional;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
@@ -37,17 +37,13 @@ final class Logins {
 
     private static String firstLine(String file) throws IOException {
         String named = JdbcStoreConfig.PASSWORD_FILE + "=" + file;
-        Optional<String> first;
         try {
-            first = TextFiles.lines(Path.of(file)).stream().findFirst();
+            return TextFiles.password(Path.of(file));
         } catch (NoSuchFileException e) {
             throw new IOException(named + " does not exist", e);
-        } catch (IOException | IllegalArgumentException e) {
-            // Neither exception quotes the file's contents, so the message is safe to show.
-            throw new IOException("cannot read " + named + ": " + e, e);
+        } catch (IOException e) {
+            throw new IOException("cannot read " + named + ": " + Causes.ofFile(e), e);
         }
-        return first.filter(line -> !line.isEmpty())
-                .orElseThrow(() -> new IOException("the first line of " + named + " is empty"));
     }
 
     private static CredentialsProvider loadProvider(String name, String config) {

@@ -43,10 +43,7 @@ record PasswordFiles(Path directory, String user) {
                 return create(file);
             }
             requirePrivate(file);
-            return TextFiles.lines(file).stream()
-                    .findFirst()
-                    .filter(password -> !password.isBlank())
-                    .orElseThrow(() -> failure("the first line of " + file + " is empty; remove the file"));
+            return TextFiles.password(file);
         } catch (IOException e) {
             throw CommandException.usage(RoleOptions.NAME + ": cannot use " + file + ": " + FileErrors.reason(e), e);
         }

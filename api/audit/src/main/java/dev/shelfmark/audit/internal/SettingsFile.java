@@ -1,6 +1,7 @@
 package dev.shelfmark.audit.internal;
 
 import dev.shelfmark.audit.AuditException;
+import dev.shelfmark.errors.Causes;
 import dev.shelfmark.kafka.Placeholders;
 import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.text.NearestName;
@@ -53,9 +54,8 @@ public final class SettingsFile {
             return new SettingsFile(path.toString(), Utils.propsToStringMap(TextFiles.properties(path)));
         } catch (NoSuchFileException e) {
             throw wrong("there is no file " + path, e);
-        } catch (IOException | IllegalArgumentException e) {
-            // It is safe to show this message, because even for a malformed escape it quotes no secrets from the file.
-            throw wrong("the file " + path + " cannot be read as properties: " + e, e);
+        } catch (IOException e) {
+            throw wrong("the file " + path + " cannot be read: " + Causes.ofFile(e), e);
         }
     }
 

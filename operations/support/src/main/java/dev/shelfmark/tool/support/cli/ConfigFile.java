@@ -10,13 +10,11 @@ import dev.shelfmark.tool.support.failure.FileErrors;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.apache.kafka.common.config.ConfigException;
@@ -24,10 +22,6 @@ import org.apache.kafka.common.utils.Utils;
 
 /** A configuration file, parsed in the same way as a broker's {@code server.properties}. */
 public final class ConfigFile {
-
-    /** A file with one of these keys belongs to a broker. */
-    private static final Set<String> BROKER_KEYS = Set.of(
-            "node.id", "broker.id", "process.roles", "listeners", "log.dirs", "remote.log.storage.manager.class.name");
 
     private final String name;
     private final Map<String, String> settings;
@@ -62,7 +56,7 @@ public final class ConfigFile {
      */
     void refuseUnknownKeys(List<StoreProvider> providers) {
         Map<String, String> checked = new HashMap<>(settings);
-        if (!Collections.disjoint(settings.keySet(), BROKER_KEYS)) {
+        if (TextFiles.isBrokers(settings.keySet())) {
             checked.keySet().removeIf(key -> !key.startsWith(CommandKeys.BUCKET));
         }
         CommandKeys.refuseUnknown(name, checked, plugin.pluginPrefix(), providers);
@@ -120,7 +114,7 @@ public final class ConfigFile {
         }
     }
 
-    /** Reads a properties file in ISO 8859-1, as brokers and Kafka's commands do, without resolving placeholders. */
+    /** Reads a properties file with {@link TextFiles#properties}, without resolving placeholders. */
     public static Properties properties(Path path) {
         try {
             return TextFiles.properties(path);
@@ -128,9 +122,6 @@ public final class ConfigFile {
             throw CommandException.usage("there is no file " + path, e);
         } catch (IOException e) {
             throw CommandException.usage("the file " + path + " cannot be read: " + FileErrors.reason(e), e);
-        } catch (IllegalArgumentException e) {
-            // This message is safe to show, because the error for a malformed escape does not quote the file.
-            throw CommandException.usage("the file " + path + " cannot be read as properties: " + e.getMessage(), e);
         }
     }
 }

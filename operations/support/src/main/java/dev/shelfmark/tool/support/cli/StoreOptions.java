@@ -132,11 +132,7 @@ final class StoreOptions {
 
     private static String firstLine(Path file) {
         try {
-            String password = TextFiles.lines(file).stream().findFirst().orElse("");
-            if (password.isBlank()) {
-                throw CommandException.usage("there is no password in " + file + ": its first line is empty");
-            }
-            return password;
+            return TextFiles.password(file);
         } catch (IOException e) {
             throw CommandException.usage("the password file " + file + " cannot be read: " + FileErrors.reason(e), e);
         }

@@ -1,10 +1,10 @@
 package dev.shelfmark.tool.support.failure;
 
+import dev.shelfmark.errors.Causes;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
-import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 
 /**
@@ -25,7 +25,6 @@ public final class FileErrors {
         } else if (e instanceof CharacterCodingException) {
             return "it is not valid UTF-8";
         }
-        boolean nameOnly = e instanceof FileSystemException problem && problem.getReason() == null;
-        return nameOnly || e.getMessage() == null ? e.toString() : e.getMessage();
+        return Causes.ofFile(e);
     }
 }
