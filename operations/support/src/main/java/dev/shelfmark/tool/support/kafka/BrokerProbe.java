@@ -7,17 +7,13 @@ import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalInt;
-import org.apache.kafka.clients.ApiVersions;
 import org.apache.kafka.clients.ClientRequest;
-import org.apache.kafka.clients.ClientUtils;
-import org.apache.kafka.clients.DefaultHostResolver;
-import org.apache.kafka.clients.ManualMetadataUpdater;
 import org.apache.kafka.clients.NetworkClient;
 import org.apache.kafka.clients.NetworkClientUtils;
-import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.metrics.Metrics;
@@ -28,7 +24,6 @@ import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
-import org.apache.kafka.common.utils.internals.LogContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -110,7 +105,8 @@ record BrokerProbe(String host, int port, @Nullable IOException failure) {
     List<BrokerProbe> advertisedBrokers(KafkaConnection connection) {
         Node broker = new Node(-1, host, port);
         try (Metrics metrics = new Metrics();
-                NetworkClient client = client(connection, broker, metrics)) {
+                NetworkClient client =
+                        connection.networkClient(List.of(broker), metrics, Duration.ofMillis(ANSWER_MS))) {
             if (!NetworkClientUtils.awaitReady(client, broker, Time.SYSTEM, ANSWER_MS)) {
                 return List.of();
             }
@@ -127,25 +123,6 @@ record BrokerProbe(String host, int port, @Nullable IOException failure) {
             LOG.debug("{} does not say which addresses it advertises", address(), e);
             return List.of();
         }
-    }
-
-    private static NetworkClient client(KafkaConnection connection, Node broker, Metrics metrics) {
-        return ClientUtils.createNetworkClient(
-                new AdminClientConfig(connection.settings()),
-                List.of(Utils.formatAddress(broker.host(), broker.port())),
-                "shelfmark-probe",
-                metrics,
-                "probe",
-                new LogContext(),
-                new ApiVersions(),
-                Time.SYSTEM,
-                1,
-                ANSWER_MS,
-                null,
-                new ManualMetadataUpdater(List.of(broker)),
-                new DefaultHostResolver(),
-                null,
-                null);
     }
 
     /** Returns the address, and why it cannot be reached. */

@@ -185,6 +185,9 @@ public interface Brokers extends Leaders, AutoCloseable {
      */
     Map<Integer, Config> brokerSettings(Set<Integer> brokers);
 
+    /** Returns the client that asks single replicas, including followers. */
+    Replicas replicas();
+
     /** Returns the brokers that have a replica outside the ISR, in a topic that this login may see. */
     Set<Integer> brokersOutOfSync();
 

@@ -79,6 +79,7 @@ public final class KafkaBrokers implements Brokers {
     private final Admin admin;
     private final PartitionLogs logs;
     private final ReadProber prober;
+    private final Replicas replicas;
     private final Set<String> withoutSettings = new HashSet<>();
 
     /**
@@ -92,6 +93,7 @@ public final class KafkaBrokers implements Brokers {
         this.admin = kafka.admin();
         this.logs = new PartitionLogs(kafka, notices);
         this.prober = new ReadProber(connection, kafka);
+        this.replicas = new KafkaReplicas(connection, kafka);
     }
 
     @Override
@@ -374,6 +376,11 @@ public final class KafkaBrokers implements Brokers {
                     }
                 });
         return settings;
+    }
+
+    @Override
+    public Replicas replicas() {
+        return replicas;
     }
 
     @Override

@@ -2,15 +2,27 @@ package dev.shelfmark.tool.support.kafka;
 
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.apache.kafka.clients.ApiVersions;
+import org.apache.kafka.clients.ClientUtils;
+import org.apache.kafka.clients.DefaultHostResolver;
+import org.apache.kafka.clients.ManualMetadataUpdater;
+import org.apache.kafka.clients.NetworkClient;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.common.utils.internals.LogContext;
 
 /**
  * The address of a Kafka cluster, and the settings of its clients.
@@ -91,6 +103,28 @@ public record KafkaConnection(String bootstrapServers, Properties clientProperti
         settings.put(REQUEST_TIMEOUT, Math.toIntExact(timeout.toMillis()));
         settings.put(CALL_TIMEOUT, Math.toIntExact(timeout.toMillis()));
         return create(() -> Admin.create(settings));
+    }
+
+    /** Creates a client that talks to exactly these brokers, for the requests that the admin client cannot send. */
+    NetworkClient networkClient(List<Node> brokers, Metrics metrics, Duration timeout) {
+        return create(() -> ClientUtils.createNetworkClient(
+                new AdminClientConfig(settings()),
+                brokers.stream()
+                        .map(broker -> Utils.formatAddress(broker.host(), broker.port()))
+                        .toList(),
+                "shelfmark-probe",
+                metrics,
+                "probe",
+                new LogContext(),
+                new ApiVersions(),
+                Time.SYSTEM,
+                1,
+                Math.toIntExact(timeout.toMillis()),
+                null,
+                new ManualMetadataUpdater(brokers),
+                new DefaultHostResolver(),
+                null,
+                null));
     }
 
     /** Creates a consumer that has no group, and only reads from the offsets to which the caller seeks. */

@@ -570,6 +570,13 @@ public final class MemoryBrokers implements Brokers {
         return asked;
     }
 
+    private final MemoryReplicas replicaLogs = new MemoryReplicas(this);
+
+    @Override
+    public MemoryReplicas replicas() {
+        return replicaLogs;
+    }
+
     @Override
     public Set<Integer> brokersOutOfSync() {
         return outOfSync;

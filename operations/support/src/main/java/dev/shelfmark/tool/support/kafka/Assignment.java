@@ -1,0 +1,13 @@
+package dev.shelfmark.tool.support.kafka;
+
+import java.util.List;
+import java.util.Set;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Which brokers hold a partition.
+ *
+ * @param leader -1 if there is none
+ * @param replicas in Kafka's order, so the preferred leader comes first
+ */
+public record Assignment(Uuid topicId, int leader, List<Integer> replicas, Set<Integer> inSync) {}
