@@ -365,6 +365,7 @@ final class ArchitectureTest {
                 "support.aws",
                 "support.console",
                 "support.kafka",
+                "support.groups",
                 "support.cluster",
                 "support.cli",
                 "support.listing",

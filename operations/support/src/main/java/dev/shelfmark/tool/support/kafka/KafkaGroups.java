@@ -1,0 +1,169 @@
+package dev.shelfmark.tool.support.kafka;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import dev.shelfmark.retry.Backoff;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.failure.CommandException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.ToLongFunction;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
+import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.GroupAuthorizationException;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.GroupNotEmptyException;
+import org.apache.kafka.common.errors.UnknownMemberIdException;
+
+/** Implements {@link Groups} with Kafka's admin client. */
+public record KafkaGroups(KafkaClients kafka) implements Groups {
+
+    /** Somewhat longer than the default of {@code auto.commit.interval.ms}. */
+    private static final Duration COMMIT_INTERVAL = Duration.ofSeconds(6);
+
+    private static final Set<GroupState> WITHOUT_MEMBERS = Set.of(GroupState.EMPTY, GroupState.DEAD);
+
+    @Override
+    public Listing list(Set<TopicPartition> partitions) {
+        // A coordinator may come or go during the listing, so look before and afterwards.
+        Optional<String> before = whyCoordinatorsAreMissing();
+        Collection<GroupListing> listed =
+                kafka.get("list the groups", kafka.admin().listGroups().all());
+        Optional<String> whyIncomplete =
+                before.or(this::whyCoordinatorsAreMissing).or(this::whyAclsHideGroups);
+
+        List<Group> groups = new ArrayList<>();
+        Set<String> hidden = new TreeSet<>();
+        for (List<GroupListing> batch : Iterables.partition(listed, KafkaClients.PER_REQUEST)) {
+            askForOffsets(batch).forEach((group, answer) -> {
+                try {
+                    Map<TopicPartition, Long> offsets = new HashMap<>(kafka.getUnless(
+                                    GroupIdNotFoundException.class, "fetch the offsets of " + group.groupId(), answer)
+                            .orElse(Map.of()));
+                    offsets.keySet().retainAll(partitions);
+                    if (!offsets.isEmpty()) {
+                        groups.add(new Group(group.groupId(), isShareGroup(group), hasMembers(group), offsets));
+                    }
+                } catch (CommandException e) {
+                    if (!(e.getCause() instanceof GroupAuthorizationException)) {
+                        throw e;
+                    }
+                    hidden.add(group.groupId());
+                }
+            });
+        }
+        return new Listing(groups, hidden, whyIncomplete);
+    }
+
+    private Map<GroupListing, KafkaFuture<Map<TopicPartition, Long>>> askForOffsets(List<GroupListing> groups) {
+        Map<String, ListConsumerGroupOffsetsSpec> others = new HashMap<>();
+        Map<GroupListing, KafkaFuture<Map<TopicPartition, Long>>> answers = new HashMap<>();
+        for (GroupListing group : groups) {
+            String id = group.groupId();
+            if (isShareGroup(group)) {
+                answers.put(
+                        group,
+                        kafka.admin()
+                                .listShareGroupOffsets(Map.of(id, new ListShareGroupOffsetsSpec()))
+                                .partitionsToOffsetInfo(id)
+                                .thenApply(offsets -> known(offsets, SharePartitionOffsetInfo::startOffset)));
+            } else {
+                others.put(id, new ListConsumerGroupOffsetsSpec());
+            }
+        }
+        if (!others.isEmpty()) {
+            var result = kafka.admin().listConsumerGroupOffsets(others);
+            groups.forEach(group -> answers.computeIfAbsent(
+                    group,
+                    other -> result.partitionsToOffsetAndMetadata(other.groupId())
+                            .thenApply(offsets -> known(offsets, OffsetAndMetadata::offset))));
+        }
+        return answers;
+    }
+
+    /** Kafka's client has null for a partition without an offset. */
+    private static <T> Map<TopicPartition, Long> known(Map<TopicPartition, T> positions, ToLongFunction<T> offset) {
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        positions.forEach((partition, position) -> {
+            if (position != null && offset.applyAsLong(position) >= 0) {
+                offsets.put(partition, offset.applyAsLong(position));
+            }
+        });
+        return offsets;
+    }
+
+    private static boolean isShareGroup(GroupListing group) {
+        return group.type().equals(Optional.of(GroupType.SHARE));
+    }
+
+    private static boolean hasMembers(GroupListing group) {
+        return group.groupState().filter(WITHOUT_MEMBERS::contains).isEmpty();
+    }
+
+    private Optional<String> whyCoordinatorsAreMissing() {
+        OffsetsTopic topic = OffsetsTopic.describe(kafka);
+        if (topic.isHidden()) {
+            return Optional.of(lacksDescribeOn("the topic " + OffsetsTopic.NAME));
+        }
+        return topic.leaderless().isEmpty()
+                ? Optional.empty()
+                : Optional.of("there is no leader for " + Formats.some(topic.leaderless()));
+    }
+
+    /** Brokers list every group to a login with Describe on the cluster, and silently filter the list for others. */
+    private Optional<String> whyAclsHideGroups() {
+        Set<AclOperation> allowed = kafka.get(
+                "describe the cluster",
+                kafka.admin()
+                        .describeCluster(new DescribeClusterOptions().includeAuthorizedOperations(true))
+                        .authorizedOperations());
+        return allowed != null && allowed.contains(AclOperation.DESCRIBE)
+                ? Optional.empty()
+                : Optional.of(lacksDescribeOn("the cluster"));
+    }
+
+    private static String lacksDescribeOn(String resource) {
+        return "this login lacks Describe on " + resource + ". " + Acls.ADVICE;
+    }
+
+    @Override
+    public boolean move(Group group, Map<TopicPartition, Long> offsets) {
+        KafkaFuture<Void> answer = group.isShareGroup()
+                ? kafka.admin().alterShareGroupOffsets(group.id(), offsets).all()
+                : kafka.admin()
+                        .alterConsumerGroupOffsets(group.id(), Maps.transformValues(offsets, OffsetAndMetadata::new))
+                        .all();
+        try {
+            kafka.get("move the group " + group.id() + ", which needs Read on the group and its topics", answer);
+            return true;
+        } catch (CommandException e) {
+            if (e.getCause() instanceof UnknownMemberIdException || e.getCause() instanceof GroupNotEmptyException) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public void awaitCommits() {
+        if (!Backoff.sleep(COMMIT_INTERVAL)) {
+            throw CommandException.refused("stopped before the end");
+        }
+    }
+}
