@@ -6,7 +6,6 @@ import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.failure.NativeCodecs;
 import dev.shelfmark.tool.support.failure.Secrets;
-import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -105,10 +104,13 @@ public final class Execution {
     }
 
     private static int report(CommandLine root, Throwable failure, ExitCode exitCode, String message) {
-        PrintWriter err = new MessageWriter(root.getErr());
+        MessageWriter err = new MessageWriter(root.getErr());
         RootCommand command = root.getCommand();
         Secrets secrets = Secrets.inEnvironment(command.context().environment());
         err.println("shelfmark: error: " + secrets.hide(message).strip().replaceAll("\\s*\\R\\s*", " "));
+        if (failure instanceof CommandException known) {
+            err.steps(known.steps().stream().map(secrets::hide).toList());
+        }
         if (command.debug) {
             err.print(secrets.hide(Throwables.getStackTraceAsString(failure)));
         }

@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.support.console;
 
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
@@ -32,6 +33,15 @@ public final class MessageWriter extends EscapingWriter implements Messages {
     @Override
     public void line(String text) {
         println(text);
+    }
+
+    /** Prints what to do, with numbers if there are several steps. Further lines of a step are commands to be copied. */
+    public void steps(List<String> steps) {
+        for (int i = 0; i < steps.size(); i++) {
+            List<String> lines = steps.get(i).lines().toList();
+            paragraph(CONTINUATION, (steps.size() == 1 ? "" : (i + 1) + ". ") + lines.get(0));
+            lines.stream().skip(1).forEach(command -> println("     " + command.strip()));
+        }
     }
 
     /** Prints a message, indenting each line into which it is wrapped. */

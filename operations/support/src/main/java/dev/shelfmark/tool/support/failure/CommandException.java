@@ -3,6 +3,7 @@ package dev.shelfmark.tool.support.failure;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.text.NearestName;
 import java.util.Collection;
+import java.util.List;
 import org.apache.kafka.common.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
 
@@ -13,10 +14,28 @@ public final class CommandException extends RuntimeException {
             + " whether the disk is full, and do not use the partial output";
 
     private final ExitCode exitCode;
+    private final List<String> steps;
 
     private CommandException(ExitCode exitCode, String message, @Nullable Throwable cause) {
+        this(exitCode, message, cause, List.of());
+    }
+
+    private CommandException(ExitCode exitCode, String message, @Nullable Throwable cause, List<String> steps) {
         super(message, cause);
         this.exitCode = exitCode;
+        this.steps = List.copyOf(steps);
+    }
+
+    /**
+     * Adds the way out, which is printed below the message, with numbers if there are several steps. A step may end in
+     * a line break and a command, which then gets a line of its own.
+     */
+    public CommandException withSteps(List<String> steps) {
+        return new CommandException(exitCode, String.valueOf(getMessage()), getCause(), steps);
+    }
+
+    public List<String> steps() {
+        return steps;
     }
 
     /** The command refuses to continue, and an operator has to decide what to do. */
