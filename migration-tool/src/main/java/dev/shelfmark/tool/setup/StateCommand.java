@@ -11,6 +11,7 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.check.rules.ClusterRules;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
+import dev.shelfmark.tool.support.cli.ClusterOption;
 import dev.shelfmark.tool.support.cli.StoreHandle;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
@@ -18,6 +19,7 @@ import dev.shelfmark.tool.support.cluster.MarkerStatus;
 import dev.shelfmark.tool.support.cluster.Statuses;
 import dev.shelfmark.tool.support.console.Column;
 import dev.shelfmark.tool.support.console.Column.Form;
+import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.OutputOption;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
@@ -40,7 +42,7 @@ import picocli.CommandLine.Option;
         name = "state",
         subcommands = {StateSetCommand.class, ForgetBrokerCommand.class, DeleteClusterCommand.class},
         description = {
-            "Shows the registered clusters, their states, and the next step.",
+            "Shows the state of the brokers' cluster, or of every registered cluster, and the next step.",
             "It also warns about brokers that are silent or have paused tiered storage, about"
                     + " quarantines, and about safeguards that are off. These warnings do not change the exit"
                     + " code, so use 'shelfmark check' for monitoring.",
@@ -78,6 +80,9 @@ public final class StateCommand extends ToolCommand {
     private final OutputOption output = new OutputOption();
 
     @Mixin
+    private final ClusterOption cluster = new ClusterOption();
+
+    @Mixin
     private final BrokerOptions kafka = new BrokerOptions();
 
     @Option(
@@ -95,7 +100,9 @@ public final class StateCommand extends ToolCommand {
 
     @Override
     protected void run() {
-        List<ClusterStatus> statuses = readStatuses();
+        List<ClusterStatus> all = readStatuses();
+        Map<String, List<Problem>> problems = readProblems(all);
+        List<ClusterStatus> statuses = chosen(all);
         if (brokers) {
             statuses.forEach(status -> Statuses.print(
                     status.clusterId(),
@@ -113,12 +120,26 @@ public final class StateCommand extends ToolCommand {
                     "no broker has written a heartbeat");
             return;
         }
-        Map<String, List<Problem>> problems = readProblems(statuses);
+
         statuses.forEach(status -> printProblems(status, Objects.requireNonNull(problems.get(status.clusterId()))));
         print(
                 CLUSTERS,
                 statuses.stream().flatMap(status -> status.record().stream()).toList(),
                 ClusterRecords.NO_CLUSTER);
+    }
+
+    private List<ClusterStatus> chosen(List<ClusterStatus> all) {
+        List<ClusterStatus> chosen = all.stream()
+                .filter(status -> cluster.includes(status.clusterId()))
+                .toList();
+        if (chosen.isEmpty() && !all.isEmpty()) {
+            throw ClusterRecords.notRegistered(
+                    Objects.requireNonNull(cluster.id()), target().listing().clusters());
+        } else if (chosen.size() < all.size()) {
+            err().note("the catalogue also has " + Formats.count(all.size() - chosen.size(), "other cluster")
+                    + "; add --cluster all to see every cluster");
+        }
+        return chosen;
     }
 
     /**
@@ -141,13 +162,14 @@ public final class StateCommand extends ToolCommand {
     }
 
     /**
-     * Returns the problems of each cluster, by its id. People run this command when things are broken, so if the brokers do not
+     * Lets the brokers choose the cluster, and returns the problems of each cluster by its id. People run this command when things are broken, so if the brokers do not
      * answer, we wait only briefly and make do with the store.
      */
     private Map<String, List<Problem>> readProblems(List<ClusterStatus> statuses) {
         try (Brokers connected = statuses.isEmpty() ? null : kafka.connect(context(), null)) {
             if (connected != null) {
                 connected.endBy(Deadline.in(KAFKA_LIMIT));
+                cluster.defaultTo(connected.clusterId());
             }
             return statuses.stream()
                     .collect(Collectors.toMap(ClusterStatus::clusterId, status -> problemsWith(connected, status)));
@@ -162,7 +184,7 @@ public final class StateCommand extends ToolCommand {
         Brokers ofCluster = connected != null && connected.clusterId().equals(status.clusterId()) ? connected : null;
         List<Problem> problems = problemsOf(ofCluster == null ? status : Statuses.withKafka(status, ofCluster));
         status.record()
-                .flatMap(cluster -> MarkerStatus.read(target().administration(), target().listing(), cluster, ofCluster)
+                .flatMap(record -> MarkerStatus.read(target().administration(), target().listing(), record, ofCluster)
                         .problem())
                 .ifPresent(problems::add);
         return problems;

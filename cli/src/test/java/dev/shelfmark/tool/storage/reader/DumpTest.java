@@ -346,6 +346,6 @@ final class DumpTest {
                 .satisfiesExactly(
                         line -> assertThat(line).contains("the log start offset is unknown"),
                         line -> assertThat(line).isEqualTo("printed 2 records"));
-        assertThat(orders.shell.runConfigured("segments").exits(0).err()).contains("rows may be missing");
+        assertThat(orders.shell.runConfigured("segments").exits(1).err()).contains("rows may be missing");
     }
 }

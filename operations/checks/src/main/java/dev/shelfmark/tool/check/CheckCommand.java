@@ -12,11 +12,13 @@ import dev.shelfmark.tool.check.run.ConsistencyChecker;
 import dev.shelfmark.tool.check.snapshot.CatalogueMode;
 import dev.shelfmark.tool.check.snapshot.ProbeOption;
 import dev.shelfmark.tool.storage.reader.PluginOptions;
+import dev.shelfmark.tool.support.cli.ClusterOption;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.kafka.Acls;
+import dev.shelfmark.tool.support.kafka.Brokers;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -89,7 +91,7 @@ public final class CheckCommand extends ToolCommand {
         if (quick) {
             limitToQuickCheck();
         }
-        useMetadataTopicIfNoStore(options.brokers);
+        chooseSource();
         try (DataCheck data = readData.start(plugin, context(), progress());
                 CheckSession session = new CheckSession(options, target(), context(), out(), progress())) {
             List<ConsistencyChecker> checkers = session.openClusters();
@@ -107,6 +109,26 @@ public final class CheckCommand extends ToolCommand {
             }
             printNotes(checkers);
             printVerdict(table, summaries);
+        }
+    }
+
+    private void chooseSource() {
+        options.selection.validate();
+        ClusterOption cluster = options.selection.cluster();
+        Brokers brokers = chooseCluster(cluster, options.brokers);
+        if (cluster.excludesBrokers()) {
+            options.brokers.ignoreFile();
+            options.bucket.ignoreFile();
+        }
+        if (!namesStore()) {
+            useMetadataTopicIfNoStore(brokers);
+        } else if (brokers != null && !cluster.isAll()) {
+            try {
+                useSourceOfTruth(cluster, brokers);
+            } catch (CommandException e) {
+                // What the brokers report to the store is still worth checking, and the segments show as NOT_EXAMINED.
+                err().warning(String.valueOf(e.getMessage()));
+            }
         }
     }
 
@@ -133,6 +155,12 @@ public final class CheckCommand extends ToolCommand {
             found.accept(List.of(DataFindings.nothingOpened(checker.clusterId())));
         }
         found.accept(summary.omissionsAsFindings(checker.clusterId()));
+        Brokers brokers = session.brokers();
+        if (brokers != null && !brokers.clusterId().equals(checker.clusterId())) {
+            err().note(
+                            checker.clusterId()
+                                    + ": did not compare the rows with the brokers' logs, because the configured brokers belong to another cluster");
+        }
         return summary;
     }
 

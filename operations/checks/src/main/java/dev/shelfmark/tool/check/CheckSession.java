@@ -13,7 +13,6 @@ import dev.shelfmark.tool.support.cli.StoreHandle;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.cli.Workers;
 import dev.shelfmark.tool.support.cluster.ClusterIdentity;
-import dev.shelfmark.tool.support.cluster.SourceOfTruthNotice;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
@@ -123,6 +122,9 @@ public final class CheckSession implements AutoCloseable {
 
     /** Returns a checker for a command that changes something. Fails if the brokers are another cluster with the catalogue's id. */
     public ConsistencyChecker connectForChanges() {
+        if (options.selection.cluster().isAll()) {
+            throw CommandException.usage("this command changes one cluster at a time, so give --cluster its id");
+        }
         ConsistencyChecker checker = connectToCluster();
         if (brokers != null) {
             new ClusterIdentity(store.store(), brokers).requireSameCluster(context.now());
@@ -145,10 +147,6 @@ public final class CheckSession implements AutoCloseable {
 
     private List<ConsistencyChecker> connect() {
         List<String> clusterIds = clusterIds();
-        for (String id : clusterIds) {
-            SourceOfTruthNotice.of(id, store.administration().cluster(id), context.now())
-                    .ifPresent(notice -> progress.note(notice));
-        }
         Checkers builder = new Checkers(filter(), brokers, options.thresholds, context, progress);
         List<ConsistencyChecker> checkers =
                 clusterIds.stream().map(id -> builder.of(id, store, listing)).toList();
@@ -160,7 +158,7 @@ public final class CheckSession implements AutoCloseable {
      * Returns the clusters to check. They need not be registered, because a lost catalogue no longer knows its cluster.
      */
     private List<String> clusterIds() {
-        if (brokers != null) {
+        if (brokers != null && !options.selection.cluster().isAll()) {
             return List.of(brokers.clusterId());
         }
         String named = filter().cluster();

@@ -13,7 +13,6 @@ import dev.shelfmark.tool.storage.reader.RecordSelection;
 import dev.shelfmark.tool.storage.reader.RemoteStorage;
 import dev.shelfmark.tool.storage.reader.TieredLogReader;
 import dev.shelfmark.tool.storage.reader.TopicRows;
-import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
@@ -82,23 +81,15 @@ public final class DumpCommand extends InspectCommand {
     private RecordPrinter.Encoding encoding = RecordPrinter.Encoding.TEXT;
 
     @Mixin
-    private final BrokerOptions brokers = new BrokerOptions();
-
-    @Mixin
     private final PluginOptions plugin = new PluginOptions();
-
-    @Override
-    protected void chooseSource() {
-        useMetadataTopicIfNoStore(brokers);
-    }
 
     @Override
     protected void run(CatalogueReader catalogue) {
         RecordSelection selection = selection();
         List<ListedPartition> partitions = partitionsOfOneTopic(catalogue);
         RecordPrinter printer = new RecordPrinter(out(), encoding);
-        try (Brokers cluster =
-                brokers.connect(context(), partitions.get(0).key().clusterId())) {
+        Brokers cluster = brokers();
+        try {
             TopicPresence presence = TopicPresence.ask(
                     cluster, partitions.stream().map(Values::partition).toList());
             if (cluster != null && presence.isPresent(Values.partition(partitions.get(0)))) {
@@ -117,9 +108,6 @@ public final class DumpCommand extends InspectCommand {
             out().flush();
         }
         err().println("printed " + Formats.count(printer.printed(), "record"));
-        if (mayLackRows()) {
-            exitWith(ExitCode.REFUSED.code());
-        }
     }
 
     /** Includes the topic's partitions without a live segment, because they may have lost all of their segments. */

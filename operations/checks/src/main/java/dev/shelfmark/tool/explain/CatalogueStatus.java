@@ -6,14 +6,13 @@ import dev.shelfmark.audit.status.Problem;
 import dev.shelfmark.audit.status.QuarantineStatus;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.check.rules.ClusterRules;
 import dev.shelfmark.tool.explain.Statement.Situation;
 import dev.shelfmark.tool.explain.Statement.Subject;
-import dev.shelfmark.tool.support.cluster.SourceOfTruthNotice;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -38,20 +37,20 @@ record CatalogueStatus(
     private static final Set<Problem.Kind> STOP_ALL =
             EnumSet.of(Problem.Kind.REFUSED, Problem.Kind.DRAINING, Problem.Kind.READ_ONLY);
 
-    static CatalogueStatus of(ClusterStatus status, CatalogueListing listing, TopicLookup.Topic topic, Instant now) {
+    static CatalogueStatus of(ClusterStatus status, CatalogueListing listing, TopicLookup.Topic topic) {
         List<Problem> problems = status.problems().stream()
                 .filter(problem -> problem.kind() != Problem.Kind.NOTE)
                 .toList();
         List<Statement> statements = new ArrayList<>();
         problems.forEach(problem -> statements.add(explain(problem)));
-        Optional<String> notice = SourceOfTruthNotice.of(status.clusterId(), status.record(), now);
-        notice.ifPresent(text -> statements.add(Statement.of(
-                Situation.NOT_SOURCE_OF_TRUTH,
-                text
-                        + " The remote figures below come from the catalogue, and uploads and retention were not examined.",
-                "Run 'shelfmark state'.")));
-        boolean stopsAll =
-                notice.isPresent() || problems.stream().map(Problem::kind).anyMatch(STOP_ALL::contains);
+        boolean isPaused = status.state() == ClusterState.RECOVERING;
+        if (isPaused) {
+            statements.add(Statement.of(
+                    Situation.NOT_SOURCE_OF_TRUTH,
+                    "No broker uses the catalogue, and its rows may be incomplete. The remote figures below come from the catalogue, and uploads and retention were not examined.",
+                    "Run 'shelfmark state'."));
+        }
+        boolean stopsAll = isPaused || problems.stream().map(Problem::kind).anyMatch(STOP_ALL::contains);
         Optional<Problem> unlisted = ClusterRules.unlistedQuarantines(status);
         if (!stopsAll) {
             statements.addAll(explainQuarantines(status, listing, topic));
@@ -110,6 +109,13 @@ record CatalogueStatus(
     /** Returns whether this status already explains why the leader of a log uploads nothing. */
     boolean blocksUploads(@Nullable PartitionLog log) {
         return stopsAll || (log != null && (stoppedBrokers.contains(log.leader()) || mayLackRows(log)));
+    }
+
+    /** Returns whether the topic's remote figures may be too low. */
+    boolean mayLackRows() {
+        return mayLackAnyRow
+                || !isSourceOfTruth()
+                || statements.stream().anyMatch(why -> why.kind() == FindingType.QUARANTINED);
     }
 
     /** Returns whether a gap between a partition's rows says nothing about its records. */

@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.explain;
 
+import dev.shelfmark.audit.status.ClusterStatus;
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.tool.check.BucketComparison;
 import dev.shelfmark.tool.check.run.Checkers;
 import dev.shelfmark.tool.check.run.ConsistencyChecker;
@@ -10,6 +10,7 @@ import dev.shelfmark.tool.check.snapshot.ProbeOption;
 import dev.shelfmark.tool.explain.Statement.Subject;
 import dev.shelfmark.tool.explain.TopicExplanation.Preview;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
+import dev.shelfmark.tool.support.cli.ClusterOption;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.cli.TopicCopy;
@@ -19,6 +20,7 @@ import dev.shelfmark.tool.support.console.Column.Form;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.OutputOption;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.time.Duration;
 import java.time.Instant;
@@ -75,11 +77,8 @@ public final class ExplainCommand extends ToolCommand {
     @Parameters(paramLabel = "TOPIC", description = "The topic's name, or its id if several topics have had that name.")
     private String topic = "";
 
-    @Option(
-            names = "--cluster",
-            paramLabel = "ID",
-            description = "The id of the Kafka cluster. The default is the cluster that the brokers belong to.")
-    private @Nullable String cluster;
+    @Mixin
+    private final ClusterOption cluster = new ClusterOption();
 
     @Option(names = "--retention", paramLabel = "DURATION", description = "Preview this retention.ms, such as 7d.")
     private @Nullable Duration retention;
@@ -128,35 +127,33 @@ public final class ExplainCommand extends ToolCommand {
     }
 
     private TopicExplanation explain(RetentionForecast.Overrides overrides) {
-        useMetadataTopicIfNoStore(brokerOptions);
-        CatalogueListing listing = target().pacedListing();
-        listing.verify();
-        target().warnOfRefusals();
-        try (Brokers brokers = brokerOptions.connect(context(), cluster)) {
-            // This comes first, because it may take minutes, after which the leaders' answers would be old.
-            Optional<List<String>> problemsOfCopy = target().copy().map(TopicCopy::problems);
-            TopicLookup lookup = new TopicLookup(listing, brokers, cluster);
-            if (brokers != null && probe.isLeftToUs() && !probe.isOn(brokers)) {
-                err().note(ProbeOption.OFF_BEFORE_4);
-            }
-            TopicExplanation explanation =
-                    explain(lookup, lookup.find(topic, context().now()), overrides);
-            return problemsOfCopy.map(explanation::fromMetadataTopic).orElse(explanation);
+        if (cluster.isAll()) {
+            throw CommandException.usage("a topic belongs to one cluster, so give --cluster its id");
         }
+        Brokers brokers = chooseCluster(cluster, brokerOptions);
+        useSourceOfTruth(cluster, brokers);
+        // This comes first, because it may take minutes, after which the leaders' answers would be old.
+        Optional<List<String>> problemsOfCopy = target().copy().map(TopicCopy::problems);
+        TopicLookup lookup = new TopicLookup(target().pacedListing(), brokers, cluster.id());
+        if (brokers != null && probe.isLeftToUs() && !probe.isOn(brokers)) {
+            err().note(ProbeOption.OFF_BEFORE_4);
+        }
+        TopicExplanation explanation = explain(lookup, lookup.find(topic), overrides);
+        return problemsOfCopy.map(explanation::fromMetadataTopic).orElse(explanation);
     }
 
     /** A failure of the bucket does not end the command, because an operator needs the other answers most when the storage is down. */
     private TopicExplanation explain(
             TopicLookup lookup, TopicLookup.Topic found, RetentionForecast.Overrides overrides) {
         List<String> omissions = new ArrayList<>();
-        try (BucketComparison bucket = BucketComparison.ofFile(command, context())) {
+        try (BucketComparison bucket = cluster.excludesBrokers() ? null : BucketComparison.ofFile(command, context())) {
             if (bucket != null) {
                 ConsistencyChecker checker = newChecker(lookup, found);
                 if (checker.isInUse()) {
                     bucket.listFor(checker);
                 }
                 // Listing may have taken minutes, so we ask the leaders again.
-                return explainer(lookup, checker, lookup.find(topic, context().now()))
+                return explainer(lookup, checker, lookup.find(topic))
                         .explain(checker, overrides, () -> bucket.doubtAboutTopic(checker));
             }
         } catch (CommandException e) {
@@ -179,7 +176,12 @@ public final class ExplainCommand extends ToolCommand {
 
     private TopicExplainer explainer(TopicLookup lookup, ConsistencyChecker checker, TopicLookup.Topic found) {
         Instant now = context().now();
-        CatalogueStatus status = CatalogueStatus.of(checker.topics().status(), lookup.listing(), found, now);
+        ClusterStatus ofPlugin =
+                checker.statusOfPlugin().orElse(checker.topics().status());
+        CatalogueStatus status = CatalogueStatus.of(ofPlugin, lookup.listing(), found);
+        if (status.mayLackRows()) {
+            exitWith(ExitCode.REFUSED.code());
+        }
         return new TopicExplainer(found, status, lookup.brokers(), now, stalledAfter);
     }
 

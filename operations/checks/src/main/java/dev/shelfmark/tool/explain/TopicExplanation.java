@@ -34,7 +34,7 @@ record TopicExplanation(List<Statement> statements, List<Preview> preview) {
     TopicExplanation fromMetadataTopic(List<String> problems) {
         List<Statement> all = new ArrayList<>(statements);
         all.add(Statement.of(
-                Situation.METADATA_TOPIC, "Read from " + MetadataTopic.NAME + ", because no store is configured."));
+                Situation.METADATA_TOPIC, "Read from " + MetadataTopic.NAME + ", which is the source of truth."));
         problems.forEach(
                 problem -> all.add(Statement.ofFinding(Subject.SOURCE, FindingType.NOT_EXAMINED, problem + ".", "")));
         return new TopicExplanation(all, preview);

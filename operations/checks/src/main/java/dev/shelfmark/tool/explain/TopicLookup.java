@@ -7,12 +7,10 @@ import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.TopicPattern;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
-import dev.shelfmark.tool.support.cluster.SourceOfTruthNotice;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -59,9 +57,9 @@ record TopicLookup(
     }
 
     /** Returns the topic, and fails if none or several match. */
-    Topic find(String nameOrId, Instant now) {
+    Topic find(String nameOrId) {
         return onBrokers(nameOrId).orElseGet(() -> {
-            Topic listed = inCatalogue(nameOrId, now);
+            Topic listed = inCatalogue(nameOrId);
             // The argument may be the id of a topic that still exists.
             return onBrokers(listed.name())
                     .filter(topic -> topic.logs().containsKey(listed.keys().get(0)))
@@ -78,9 +76,8 @@ record TopicLookup(
         return logs.isEmpty() ? Optional.empty() : Optional.of(new Topic(name, List.copyOf(logs.keySet()), logs));
     }
 
-    private Topic inCatalogue(String nameOrId, Instant now) {
-        PartitionFilter filter =
-                new PartitionFilter(brokers == null ? cluster : brokers.clusterId(), nameOrId, Set.of());
+    private Topic inCatalogue(String nameOrId) {
+        PartitionFilter filter = new PartitionFilter(cluster, nameOrId, Set.of());
         List<ListedPartition> found = new ArrayList<>();
         Set<String> ids = new TreeSet<>();
         for (String clusterId : filter.clusters(listing)) {
@@ -97,11 +94,8 @@ record TopicLookup(
             String hint = brokers == null
                     ? "; add --bootstrap-server to find out why"
                     : ", and the brokers have no such topic";
-            List<String> sentences =
-                    new ArrayList<>(SourceOfTruthNotice.ofAll(listing.clusters(), filter.cluster(), now));
-            sentences.add("There are no segments of topic '" + nameOrId + "'" + hint
+            throw CommandException.refused("There are no segments of topic '" + nameOrId + "'" + hint
                     + CommandException.didYouMean(nameOrId, allNames(filter), ""));
-            throw CommandException.refused(String.join(" ", sentences));
         }
         return new Topic(
                 found.get(0).topicName(),

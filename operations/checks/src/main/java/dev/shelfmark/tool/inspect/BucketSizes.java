@@ -6,6 +6,7 @@ import dev.shelfmark.store.TextualId;
 import dev.shelfmark.tool.storage.bucket.SpillFile;
 import dev.shelfmark.tool.storage.bucket.StoredSegment;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -27,9 +28,12 @@ final class BucketSizes implements StoredSizes, AutoCloseable {
     private final SpillFile<Folder, Size> sizes;
     private final Map<Folder, Long> totals = new HashMap<>();
     private final Map<UUID, Long> bySegment = new HashMap<>();
+    private final Instant listedAt;
     private @Nullable Partition loaded;
 
-    BucketSizes(Path workDirectory) {
+    /** @param listedAt when the listing begins */
+    BucketSizes(Path workDirectory, Instant listedAt) {
+        this.listedAt = listedAt;
         this.sizes = new SpillFile<>(workDirectory, Size.class);
     }
 
@@ -50,6 +54,12 @@ final class BucketSizes implements StoredSizes, AutoCloseable {
 
     @Override
     public OptionalLong of(Segment segment) {
+        boolean shouldBeListed = segment.state() == Segment.State.COPY_SEGMENT_FINISHED
+                && segment.changedAt().isBefore(listedAt);
+        if (shouldBeListed && !totals.containsKey(Folder.of(segment.partition()))) {
+            // The partition is probably in another bucket, where it is not free.
+            return OptionalLong.empty();
+        }
         if (!segment.partition().equals(loaded)) {
             loaded = segment.partition();
             bySegment.clear();

@@ -4,7 +4,6 @@ import dev.shelfmark.audit.Change;
 import dev.shelfmark.audit.Filter;
 import dev.shelfmark.audit.Segment;
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cluster.Actor;
 import dev.shelfmark.tool.support.console.Column;
 import dev.shelfmark.tool.support.console.Column.Form;
@@ -101,19 +100,21 @@ public final class HistoryCommand extends InspectCommand {
     private @Nullable String broker;
 
     @Mixin
-    private final BrokerOptions brokers = new BrokerOptions();
-
-    @Mixin
     private final OutputOption output = new OutputOption();
+
+    @Override
+    protected boolean canUseMetadataTopic() {
+        return false;
+    }
 
     @Override
     protected void run(CatalogueReader reader) {
         if (broker != null && !broker.matches("[0-9]+|repair")) {
             throw CommandException.usage("--broker must be a broker's id, or 'repair'");
         }
-        try (Brokers cluster = brokers.connect(context(), null);
-                Table<Row> rows = output.table(COLUMNS, out())) {
-            noteIfUnregistered(cluster);
+        Brokers cluster = brokers();
+        try (Table<Row> rows = output.table(COLUMNS, out())) {
+
             Map<Uuid, TopicInfo> topics = cluster == null ? Map.of() : cluster.topics();
             catalogue(reader)
                     .history(changes(reader))

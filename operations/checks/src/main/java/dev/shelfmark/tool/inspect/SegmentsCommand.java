@@ -9,7 +9,6 @@ import dev.shelfmark.store.TextualId;
 import dev.shelfmark.tool.storage.bucket.BucketOptions;
 import dev.shelfmark.tool.storage.bucket.SegmentLayout;
 import dev.shelfmark.tool.storage.bucket.SegmentName;
-import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.console.Column;
 import dev.shelfmark.tool.support.console.Column.Form;
 import dev.shelfmark.tool.support.console.OutputOption;
@@ -40,7 +39,7 @@ import picocli.CommandLine.Spec;
                     + " other candidates do not qualify. In that case, the exit code is 1 if no segment matches.",
             "If no store is configured, the command reads __remote_log_metadata from the brokers, so"
                     + " it also works on a cluster without Shelfmark.",
-            "With a store, it needs the auditor's privileges and does not contact the brokers."
+            "With a store, it needs the auditor's privileges."
         },
         footer = {
             "",
@@ -121,9 +120,6 @@ public final class SegmentsCommand extends InspectCommand {
     private final SegmentOptions segments = new SegmentOptions();
 
     @Mixin
-    private final BrokerOptions brokers = new BrokerOptions();
-
-    @Mixin
     private final OutputOption output = new OutputOption();
 
     @Option(
@@ -131,11 +127,6 @@ public final class SegmentsCommand extends InspectCommand {
             description = "Show the storage plugin's custom metadata in base64, instead of only its size. The"
                     + " metadata may contain encryption keys or their names.")
     private boolean showCustomMetadata;
-
-    @Override
-    protected void chooseSource() {
-        useMetadataTopicIfNoStore(brokers);
-    }
 
     @Override
     protected void run(CatalogueReader reader) {

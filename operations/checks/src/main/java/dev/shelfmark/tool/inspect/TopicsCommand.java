@@ -7,13 +7,12 @@ import dev.shelfmark.audit.Topic;
 import dev.shelfmark.audit.Totals;
 import dev.shelfmark.tool.storage.bucket.Bucket;
 import dev.shelfmark.tool.storage.bucket.BucketOptions;
-import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.console.Column;
 import dev.shelfmark.tool.support.console.Column.Form;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.OutputOption;
 import dev.shelfmark.tool.support.failure.CommandException;
-import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.kafka.TopicStatus;
 import dev.shelfmark.tool.support.listing.CatalogueReader;
 import dev.shelfmark.tool.support.listing.InspectCommand;
@@ -105,20 +104,12 @@ public final class TopicsCommand extends InspectCommand {
     private final BucketOptions bucket = new BucketOptions();
 
     @Mixin
-    private final BrokerOptions brokers = new BrokerOptions();
-
-    @Mixin
     private final OutputOption output = new OutputOption();
 
     /** The size of the objects of each partition's counted segments, as far as it is known. */
     private final Map<Partition, Long> storedBytes = new HashMap<>();
 
     private final Set<Partition> withUnknownStoredSize = new HashSet<>();
-
-    @Override
-    protected void chooseSource() {
-        useMetadataTopicIfNoStore(brokers);
-    }
 
     @Override
     protected void run(CatalogueReader reader) {
@@ -133,21 +124,18 @@ public final class TopicsCommand extends InspectCommand {
             throw CommandException.usage("--bucket cannot be combined with --stored-size metadata");
         }
         output.require(COLUMNS);
-        try (Brokers cluster = brokers.connect(context(), null)) {
-            noteIfUnregistered(cluster);
-            Filter selected = segments.filter(target(), reader, filter());
-            if (bucket.given() || storedSize == SizeSource.BUCKET) {
-                printWithBucket(reader, selected, cluster);
-            } else if (storedSize == SizeSource.METADATA) {
-                printWithCustomMetadata(reader, selected, cluster);
-            } else {
-                output.print(COLUMNS, rows(reader, catalogue(reader).topics(selected), cluster), out());
-            }
+        Filter selected = segments.filter(target(), reader, filter());
+        if (bucket.given() || storedSize == SizeSource.BUCKET) {
+            printWithBucket(reader, selected);
+        } else if (storedSize == SizeSource.METADATA) {
+            printWithCustomMetadata(reader, selected);
+        } else {
+            output.print(COLUMNS, rows(reader, catalogue(reader).topics(selected)), out());
         }
     }
 
-    private void printWithCustomMetadata(CatalogueReader reader, Filter selected, @Nullable Brokers cluster) {
-        List<Row> rows = rows(reader, withStoredSizes(reader, selected, StoredSizes.FROM_CUSTOM_METADATA), cluster);
+    private void printWithCustomMetadata(CatalogueReader reader, Filter selected) {
+        List<Row> rows = rows(reader, withStoredSizes(reader, selected, StoredSizes.FROM_CUSTOM_METADATA));
         output.print(COLUMNS, rows, out());
         long unknown = rows.stream().filter(row -> row.storedBytes() == null).count();
         if (unknown > 0) {
@@ -156,11 +144,12 @@ public final class TopicsCommand extends InspectCommand {
         }
     }
 
-    private void printWithBucket(CatalogueReader reader, Filter selected, @Nullable Brokers cluster) {
+    private void printWithBucket(CatalogueReader reader, Filter selected) {
         // A misspelt topic must be noticed before the bucket is listed, which takes long.
         reader.explainEmptyResult(filter());
         try (Bucket opened = bucket.open();
-                BucketSizes sizes = new BucketSizes(bucket.workDirectory())) {
+                BucketSizes sizes =
+                        new BucketSizes(bucket.workDirectory(), context().now())) {
             opened.list(segment -> {
                 context().requireRunning();
                 progress().showStatus(() -> "listing " + opened + ": " + segment.name());
@@ -172,13 +161,19 @@ public final class TopicsCommand extends InspectCommand {
                         + opened.hint());
             }
             List<Topic> topics = withStoredSizes(reader, selected, sizes);
-            List<Row> rows = rows(reader, topics, cluster);
+            List<Row> rows = rows(reader, topics);
             // A deleted topic has no finished segments, but all that it has left behind is still billed.
             rows.stream()
                     .filter(row -> !segments.given() && row.presence.equals(Optional.of(TopicStatus.Presence.GONE)))
                     .flatMap(row -> row.partitions.stream())
                     .forEach(each -> storedBytes.put(each.partition(), sizes.totalOf(each.partition())));
             output.print(COLUMNS, rows, out());
+            if (!withUnknownStoredSize.isEmpty()) {
+                err().warning("STORED is unknown for " + Formats.count(withUnknownStoredSize.size(), "partition")
+                        + " without any object in " + opened
+                        + ". Give --bucket and --prefix of the partitions' cluster, or run 'shelfmark check'");
+                exitWith(ExitCode.REFUSED.code());
+            }
             long uncounted = partitionsOf(topics).stream()
                     .mapToLong(partition -> sizes.totalOf(partition) - storedBytes.getOrDefault(partition, 0L))
                     .sum();
@@ -201,12 +196,12 @@ public final class TopicsCommand extends InspectCommand {
     }
 
     /** Returns the rows, the biggest first. */
-    private List<Row> rows(CatalogueReader reader, List<Topic> topics, @Nullable Brokers cluster) {
+    private List<Row> rows(CatalogueReader reader, List<Topic> topics) {
         if (topics.isEmpty()) {
             reader.explainEmptyResult(filter());
         }
         progress().end();
-        TopicPresence presence = TopicPresence.ask(cluster, partitionsOf(topics));
+        TopicPresence presence = TopicPresence.ask(brokers(), partitionsOf(topics));
         if (!segments.given()) {
             noteExpired(reader, topics, presence);
         }

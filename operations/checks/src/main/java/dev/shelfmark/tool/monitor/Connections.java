@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.monitor;
 
+import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.tool.check.run.Checkers;
 import dev.shelfmark.tool.check.run.ConsistencyChecker;
 import dev.shelfmark.tool.check.snapshot.CheckOptions;
@@ -38,7 +39,7 @@ final class Connections implements AutoCloseable {
     private volatile boolean renew;
     private final AtomicInteger copies = new AtomicInteger();
 
-    /** @param stores null to follow Kafka's metadata topic */
+    /** @param stores null to follow Kafka's metadata topic, which we also do while it is the source of truth */
     Connections(
             ToolContext context,
             PrintWriter err,
@@ -82,10 +83,23 @@ final class Connections implements AutoCloseable {
             }
             StoreHandle store = stores.get();
             try {
-                return check.apply(checkers.of(clusterId, store, selection.openListing(store)));
+                CatalogueListing listing = selection.openListing(store);
+                if (store.whyOutdated(clusterId, brokers).isPresent()) {
+                    return check.apply(checkers.ofCopy(clusterId, currentCopy(brokers.hasMetadataTopic()), store));
+                }
+                dropCopy();
+                return check.apply(checkers.of(clusterId, store, listing));
             } finally {
                 store.close();
             }
+        }
+    }
+
+    /** After a cutover, the catalogue takes over from the copy. */
+    private synchronized void dropCopy() {
+        if (copy != null) {
+            close();
+            copies.incrementAndGet();
         }
     }
 
@@ -94,7 +108,7 @@ final class Connections implements AutoCloseable {
         renew = true;
     }
 
-    /** How many copies have been made. Each copy numbers the partitions' versions in its own way. */
+    /** How often the source has changed. The catalogue and each copy number the partitions' versions in their own way. */
     int copies() {
         return copies.get();
     }

@@ -96,6 +96,9 @@ public final class MonitorCommand extends ToolCommand {
             throw CommandException.usage("--interval and --full-check-interval must be above 0");
         }
         brokers.required();
+        if (selection.cluster().isAll()) {
+            throw CommandException.usage("a monitor watches the cluster of its brokers, so run one for each cluster");
+        }
         Log log = new Log(err(), context());
         Connections connections = new Connections(
                 context(), err(), brokers, selection, namesStore() ? this::newTarget : null, topicCopyOpener());

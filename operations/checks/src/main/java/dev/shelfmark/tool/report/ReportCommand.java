@@ -9,13 +9,14 @@ import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.check.run.Checkers;
 import dev.shelfmark.tool.check.run.ConsistencyChecker;
 import dev.shelfmark.tool.check.snapshot.CheckOptions;
-import dev.shelfmark.tool.support.cli.BrokerOptions;
+import dev.shelfmark.tool.storage.bucket.BucketOptions;
+import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.ResultFile;
-import dev.shelfmark.tool.support.cluster.SourceOfTruthNotice;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import dev.shelfmark.tool.support.listing.CatalogueReader;
 import dev.shelfmark.tool.support.listing.InspectCommand;
 import java.nio.file.Path;
@@ -36,7 +37,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Writes a self-contained HTML report with totals, uploads per day, the biggest topics, a"
                     + " map of each partition's offsets, and the findings of 'check'.",
-            "Needs the auditor's privileges. The report uses the brokers if they are configured, and"
+            "With a store, it needs the auditor's privileges. The report uses the brokers if they are configured, and"
                     + " the bucket if the configuration file names one. The exit code is 1 if something could not be examined,"
                     + " and is not affected by findings."
         },
@@ -51,9 +52,6 @@ public final class ReportCommand extends InspectCommand {
     private Path file = Path.of("shelfmark-report.html");
 
     @Mixin
-    private final BrokerOptions brokerOptions = new BrokerOptions();
-
-    @Mixin
     private final CheckOptions options = new CheckOptions();
 
     @Spec
@@ -63,28 +61,43 @@ public final class ReportCommand extends InspectCommand {
     protected void run(CatalogueReader reader) {
         ResultFile result = new ResultFile("--file", file);
         options.forReadingOnly();
-        try (Brokers brokers = brokerOptions.connect(context(), null)) {
-            ReportPage page = readPage(reader, brokers);
-            progress().end();
-            result.write(page::writeTo);
-            err().println("wrote " + file + ": " + Formats.count(page.figures().partitions(), "partition") + ", "
-                    + Formats.count(page.findings().count(), "finding"));
-        }
+        ReportPage page = readPage(reader, brokers());
+        progress().end();
+        result.write(page::writeTo);
+        err().println("wrote " + file + ": " + Formats.count(page.figures().partitions(), "partition") + ", "
+                + Formats.count(page.findings().count(), "finding"));
     }
 
     private ReportPage readPage(CatalogueReader reader, @Nullable Brokers brokers) {
         Instant now = context().now();
         CatalogueListing listing = reader.listing();
-        Report report = new Report(Advice.WITH_CATALOGUE);
-        SourceOfTruthNotice.ofAll(listing.clusters(), filter().cluster(), now).forEach(report::warn);
-        noteIfUnregistered(brokers).ifPresent(report::warn);
-
+        Report report = new Report(target().copy().isPresent() ? Advice.WITHOUT_CATALOGUE : Advice.WITH_CATALOGUE);
+        if (mayLackRows()) {
+            report.warn(
+                    "The catalogue may lack rows, so the figures may be too low. Run 'shelfmark state' to see why.");
+        }
+        target().copy()
+                .ifPresent(copy -> report.summarize(new Report.Section(
+                        "Source",
+                        List.of("The segments were read from " + MetadataTopic.NAME
+                                + ", which is the cluster's source of truth."))));
         List<String> clusters = filter().clusters(listing);
         Checkers checkers = new Checkers(filter(), brokers, options, context(), progress());
         for (String cluster : clusters) {
-            // Among several clusters, we assume that the file's bucket belongs to the cluster of the brokers.
-            boolean ownsBucket = clusters.size() == 1
-                    || (brokers != null && brokers.clusterId().equals(cluster));
+            // We assume that the file's bucket belongs to the cluster of the brokers.
+            boolean ownsBucket = brokers == null
+                    ? clusters.size() == 1 && !isAboutAnotherCluster()
+                    : brokers.clusterId().equals(cluster);
+            if (!ownsBucket
+                    && (brokers != null
+                            || isAboutAnotherCluster()
+                            || BucketOptions.inFile(command).isPresent())) {
+                warn(
+                        report,
+                        "cluster " + cluster
+                                + " was not compared with its brokers and its bucket. Write its report with a configuration file that names them");
+                exitWith(ExitCode.REFUSED.code());
+            }
             CheckSummary summary = check(() -> checkers.of(cluster, target(), listing), ownsBucket, report);
             summary.warnings().forEach(warning -> warn(report, warning));
             if (!summary.isComplete()) {
@@ -129,6 +142,7 @@ public final class ReportCommand extends InspectCommand {
 
     private String scope(List<String> clusters) {
         String scope = "Cluster " + String.join(" and ", clusters);
-        return filter().isPartial() ? scope + ", only " + filter() : scope;
+        PartitionFilter within = new PartitionFilter(null, filter().topic(), filter().partitions());
+        return within.isPartial() ? scope + ", only " + within : scope;
     }
 }

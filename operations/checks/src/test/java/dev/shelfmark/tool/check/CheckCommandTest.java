@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
@@ -18,7 +17,6 @@ import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
-import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,12 +25,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import org.apache.kafka.common.TopicPartition;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** One planted fault of each kind, each in a partition that is healthy otherwise, and health that looks like a fault. */
@@ -274,30 +269,6 @@ final class CheckCommandTest {
         shell.brokers.onLogRanges = shell.brokers.topics::clear;
 
         check("--bootstrap-server", "here:1").exits(0);
-    }
-
-    @ParameterizedTest
-    @NullSource
-    @EnumSource(names = {"IMPORTING", "DRAINING_TO_READY", "BRIDGED"})
-    void importedCopyIsAnnouncedFirstAndShowsNoLoss(@Nullable ClusterState state) {
-        UUID topicId = healthy().key().topicId();
-        shell.topic(topicId, "topic-0", -1);
-        shell.topic(UUID.randomUUID(), MetadataTopic.NAME, -1);
-        shell.localStart(topicId, "topic-0", 0, 5_000);
-        if (state == null) {
-            shell.registered(ClusterState.RECOVERING);
-            shell.provider.administration().deleteCluster(Shell.CLUSTER, deleted -> {});
-        } else {
-            shell.registered(state);
-        }
-
-        Result result = check("--bootstrap-server", "here:1").exits(1);
-
-        assertThat(result.err().lines().findFirst().orElseThrow()).contains("metadata topic is the source of truth");
-        assertThat(result.out().lines().skip(1).filter(row -> !row.contains("uploads pause")))
-                .singleElement()
-                .asString()
-                .startsWith("NOT_EXAMINED");
     }
 
     @Test

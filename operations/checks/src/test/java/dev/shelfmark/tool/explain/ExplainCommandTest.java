@@ -124,24 +124,18 @@ final class ExplainCommandTest {
     }
 
     @Test
-    void importedCopyIsAnnouncedFirstAndNotDiagnosed() {
+    void aPausedCatalogueIsAnnouncedAndNotDiagnosed() {
         partition(0, 40);
-        shell.registered(ClusterState.BRIDGED);
-        assertThat(values("situation"))
-                .containsExactly(
-                        Situation.NOT_SOURCE_OF_TRUTH.name(),
-                        Situation.IDENTITY.name(),
-                        Situation.ENABLED.name(),
-                        Situation.REMOTE_SIZE.name(),
-                        Situation.LOCAL_SIZE.name(),
-                        Situation.RETENTION_SETTINGS.name());
-        assertThat(explain(""))
-                .startsWith("source Kafka's metadata topic is the source of truth")
-                .contains("local 65.0 MiB on the leaders' disks. retention");
-        assertThat(explain("--retention 7d --output csv")).contains(",false,", "source of truth");
-        assertThat(shell.runConfigured("explain newer").exits(1).err())
-                .contains("source of truth")
-                .endsWith("There are no segments of topic 'newer'; add --bootstrap-server to find out why\n");
+        shell.registered(ClusterState.RECOVERING);
+        String explain = "explain orders --bootstrap-server b:1";
+        assertThat(shell.runConfigured(explain + " --output json").exits(1).values("situation"))
+                .containsSubsequence(Situation.NOT_SOURCE_OF_TRUTH.name(), Situation.IDENTITY.name())
+                .endsWith(
+                        Situation.REMOTE_SIZE.name(), Situation.LOCAL_SIZE.name(), Situation.RETENTION_SETTINGS.name());
+        assertThat(shell.runConfigured(explain + " --retention 7d --output csv")
+                        .exits(1)
+                        .out())
+                .contains(",false,", "rows may be incomplete");
     }
 
     @Test

@@ -12,8 +12,6 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.store.cluster.ClusterRecord;
-import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
@@ -322,19 +320,5 @@ final class InspectionCommandsTest {
                         .lines()
                         .skip(1))
                 .hasSize(5);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"topics", "segments", "history"})
-    void aCopyOfTheMetadataTopicIsAnnouncedFirstWithItsAge(String command) {
-        assertThat(shell.runConfigured(command).notes()).isEmpty();
-        long revision = 1;
-        for (ClusterState state : List.of(ClusterState.IMPORTING, ClusterState.BRIDGED)) {
-            shell.cluster(new ClusterRecord(Shell.CLUSTER, state, ++revision, Shell.NOW.minus(HOUR), "bob", ""));
-            assertThat(shell.runConfigured(command).exits(0).terminal().lines())
-                    .first()
-                    .asString()
-                    .contains("metadata topic is the source of truth", "1 h old");
-        }
     }
 }

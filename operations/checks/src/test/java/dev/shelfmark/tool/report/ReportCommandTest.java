@@ -147,15 +147,13 @@ final class ReportCommandTest {
     }
 
     @Test
-    void aCopyOfTheMetadataTopicIsNotCalledHealthy() throws IOException {
+    void aPausedCatalogueIsNotCalledHealthy() throws IOException {
         write();
         assertThat(Files.readString(report)).contains(HEALTHY);
 
-        shell.registered(ClusterState.IMPORTING);
-        write();
-        assertThat(Files.readString(report))
-                .contains("metadata topic is the source of truth")
-                .doesNotContain(HEALTHY);
+        shell.registered(ClusterState.RECOVERING);
+        shell.runConfigured("report", "--file", report.toString()).exits(1);
+        assertThat(Files.readString(report)).contains("may lack rows").doesNotContain(HEALTHY);
     }
 
     @Test

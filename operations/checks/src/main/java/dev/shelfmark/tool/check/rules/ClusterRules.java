@@ -40,6 +40,15 @@ public final class ClusterRules {
                 .ifPresent(problems::add);
         unlistedQuarantines(status).ifPresent(problems::add);
         Finding.Place place = new Finding.Place(sources.clusterId(), "", "", null);
+        List<Finding> findings = new ArrayList<>(ofProblems(sources.clusterId(), problems, notes));
+        checkPurging(store, (cause, detail) -> findings.add(Finding.of(cause, place, detail)), notes);
+        findings.addAll(ofTopicSettings(sources, topics));
+        return findings;
+    }
+
+    /** Returns the findings among the problems of a whole cluster, and passes the others on as notes. */
+    public static List<Finding> ofProblems(String clusterId, List<Problem> problems, Consumer<String> notes) {
+        Finding.Place place = new Finding.Place(clusterId, "", "", null);
         List<Finding> findings = new ArrayList<>();
         for (Problem problem : problems) {
             causeOf(problem.kind())
@@ -49,8 +58,6 @@ public final class ClusterRules {
                                     .withAdvice(problem.advice())),
                             () -> notes.accept(problem.text()));
         }
-        checkPurging(store, (cause, detail) -> findings.add(Finding.of(cause, place, detail)), notes);
-        findings.addAll(ofTopicSettings(sources, topics));
         return findings;
     }
 

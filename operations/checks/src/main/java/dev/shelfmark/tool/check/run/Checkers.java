@@ -28,22 +28,36 @@ public record Checkers(
     /** Returns a checker for a command's store, which it reads through a listing that the caller may have throttled. */
     public ConsistencyChecker of(String clusterId, StoreHandle store, CatalogueListing listing) {
         options.expect(store.retention());
-        return build(clusterId, listing, store.administration(), store.copy().orElse(null));
+        return build(
+                clusterId,
+                listing,
+                store.administration(),
+                store.copy().orElse(null),
+                store.outdated().orElse(null));
     }
 
     public ConsistencyChecker ofCatalogue(String clusterId, CatalogueListing listing, StoreAdministration store) {
-        return build(clusterId, listing, store, null);
+        return build(clusterId, listing, store, null, null);
     }
 
     public ConsistencyChecker ofCopy(String clusterId, TopicCopy copy) {
-        return build(clusterId, copy, copy.store().administration(), copy);
+        return ofCopy(clusterId, copy, null);
+    }
+
+    /** Returns a checker for a copy that stands in for an outdated store, if there is one. */
+    public ConsistencyChecker ofCopy(String clusterId, TopicCopy copy, @Nullable StoreHandle outdated) {
+        return build(clusterId, copy, copy.store().administration(), copy, outdated);
     }
 
     private ConsistencyChecker build(
-            String clusterId, CatalogueListing listing, StoreAdministration store, @Nullable TopicCopy copy) {
+            String clusterId,
+            CatalogueListing listing,
+            StoreAdministration store,
+            @Nullable TopicCopy copy,
+            @Nullable StoreHandle outdated) {
         Brokers own = brokers != null && brokers.clusterId().equals(clusterId) ? brokers : null;
         TolerantLeaders tolerant = own != null && options.onlyReads() ? new TolerantLeaders(own) : null;
-        Sources sources = new Sources(clusterId, filter, listing, store, own, tolerant, copy);
+        Sources sources = new Sources(clusterId, filter, listing, store, own, tolerant, copy, outdated);
         return new ConsistencyChecker(sources, options, context, progress);
     }
 }

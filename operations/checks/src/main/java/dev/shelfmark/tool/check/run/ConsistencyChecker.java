@@ -21,13 +21,15 @@ import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
 import dev.shelfmark.tool.check.snapshot.Sources;
 import dev.shelfmark.tool.check.snapshot.Topics;
 import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.cli.TopicCopy;
 import dev.shelfmark.tool.support.cluster.ClusterIdentity;
-import dev.shelfmark.tool.support.cluster.MarkerStatus;
+import dev.shelfmark.tool.support.cluster.OutdatedCatalogue;
+import dev.shelfmark.tool.support.cluster.Statuses;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.failure.CommandException;
-import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -176,32 +178,20 @@ public final class ConsistencyChecker {
         return ClusterStatus.read(sources.administration(), sources.clusterId(), context.now());
     }
 
-    /**
-     * Whether Kafka's metadata topic is the source of truth, judging by the cluster's state, or by the brokers' topics
-     * if the cluster is not registered.
-     */
+    /** Whether this checker reads a catalogue although Kafka's metadata topic is the source of truth. */
     public boolean isTopicSourceOfTruth() {
-        ClusterStatus status = topics.status();
-        boolean topicIsSource = status.record()
-                .map(cluster -> cluster.state().sourceOfTruth() == ClusterState.SourceOfTruth.TOPIC)
-                .orElseGet(this::hasUnmarkedMetadataTopic);
-        // If brokers refuse the catalogue, it may be an old backup, so we cannot trust its state.
-        return topicIsSource && !status.refusals().isCatalogueRefused();
+        return whyOutdated().isPresent();
     }
 
-    /**
-     * Whether the brokers have a metadata topic in which we find no cutover marker. A marker would show that the
-     * cluster once had a catalogue, so an unregistered cluster with a marker must have lost its catalogue.
-     */
-    private boolean hasUnmarkedMetadataTopic() {
-        return topics.all().values().stream().anyMatch(topic -> topic.name().equals(MetadataTopic.NAME))
-                && MarkerStatus.readInAnyState(
-                                        sources.administration(),
-                                        sources.listing(),
-                                        sources.clusterId(),
-                                        sources.brokers())
-                                .kind()
-                        != MarkerStatus.Kind.FINE;
+    private Optional<String> whyOutdated() {
+        return OutdatedCatalogue.why(topics.status(), sources.administration(), sources.listing(), sources.brokers());
+    }
+
+    /** Reads what the brokers' plugins report during a migration or after a rollback, while a copy stands in for the catalogue. */
+    public Optional<ClusterStatus> statusOfPlugin() {
+        return Optional.ofNullable(sources.outdated())
+                .map(store -> Statuses.read(store.administration(), clusterId(), sources.brokers(), context.now()))
+                .filter(status -> status.record().isPresent());
     }
 
     /** Reads the brokers' current refusals from the store. */
@@ -247,9 +237,15 @@ public final class ConsistencyChecker {
     }
 
     private List<Finding> clusterFindings(ClusterStatus status) {
-        return Optional.ofNullable(sources.copy())
-                .map(copy -> ClusterRules.evaluateWithoutCatalogue(sources, topics, copy))
-                .orElseGet(() -> ClusterRules.evaluate(sources, status, topics, notes::add));
+        TopicCopy copy = sources.copy();
+        if (copy == null) {
+            return ClusterRules.evaluate(sources, status, topics, notes::add);
+        }
+        List<Finding> findings = new ArrayList<>(ClusterRules.evaluateWithoutCatalogue(sources, topics, copy));
+        statusOfPlugin()
+                .ifPresent(
+                        plugin -> findings.addAll(ClusterRules.ofProblems(clusterId(), plugin.problems(), notes::add)));
+        return findings;
     }
 
     /** What a check noticed besides its findings, such as an untested Kafka version. */
@@ -270,15 +266,14 @@ public final class ConsistencyChecker {
     public CheckSummary check(Observations observations, Consumer<List<Finding>> reported) {
         Consumer<List<Finding>> found = reporting(reported);
         List<Finding> ofCluster = clusterFindings(topics.status());
-        if (isTopicSourceOfTruth()) {
+        Optional<String> whyOutdated = whyOutdated();
+        if (whyOutdated.isPresent()) {
             // Brokers are not meant to use the catalogue in this state, and it lacks their changes since the import.
             found.accept(ofCluster.stream()
                     .filter(finding -> finding.cause() != FindingCause.CLUSTER_PAUSED)
                     .toList());
-            String reason = "the rows of cluster " + sources.clusterId()
-                    + " were not examined, because Kafka's metadata topic is its source of truth. 'shelfmark"
-                    + " migrate' compares the rows with that topic. If the catalogue was lost, follow"
-                    + " docs/guides/recovery.md";
+            String reason = "the segments were not examined, because " + whyOutdated.get()
+                    + ". Check this cluster alone, with its brokers (--bootstrap-server) and a login that may read that topic. If the catalogue was lost, follow docs/guides/recovery.md";
             return new CheckSummary(0, 0, Set.of(new CheckSummary.Omission(CheckSummary.Unexamined.COVERAGE, reason)));
         }
         found.accept(ofCluster);

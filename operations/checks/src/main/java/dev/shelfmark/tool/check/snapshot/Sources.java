@@ -4,6 +4,7 @@ import dev.shelfmark.audit.status.ClusterStatus;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
+import dev.shelfmark.tool.support.cli.StoreHandle;
 import dev.shelfmark.tool.support.cli.TopicCopy;
 import dev.shelfmark.tool.support.cluster.Statuses;
 import dev.shelfmark.tool.support.kafka.Brokers;
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param brokers null if none are configured for this cluster
  * @param tolerant asks those brokers for offsets if the command only reads; otherwise null
- * @param copy the copy of Kafka's metadata topic that stands in for the catalogue; null if the command has a database
+ * @param copy the copy of Kafka's metadata topic that stands in for the catalogue; null if the command reads the catalogue
+ * @param outdated the store for which the copy stands in, and to which the brokers' plugins still report; null if there is none
  */
 public record Sources(
         String clusterId,
@@ -29,7 +31,8 @@ public record Sources(
         StoreAdministration administration,
         @Nullable Brokers brokers,
         @Nullable TolerantLeaders tolerant,
-        @Nullable TopicCopy copy) {
+        @Nullable TopicCopy copy,
+        @Nullable StoreHandle outdated) {
 
     public boolean hasDatabase() {
         return copy == null;

@@ -11,7 +11,6 @@ import dev.shelfmark.tool.storage.reader.OffsetRange;
 import dev.shelfmark.tool.storage.reader.PluginOptions;
 import dev.shelfmark.tool.storage.reader.RemoteStorage;
 import dev.shelfmark.tool.storage.reader.TopicRows;
-import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.CommandKeys;
 import dev.shelfmark.tool.support.cli.Confirmation;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
@@ -22,6 +21,7 @@ import dev.shelfmark.tool.support.console.Column.Form;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.OutputOption;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.KafkaClients;
 import dev.shelfmark.tool.support.kafka.KafkaConnection;
@@ -121,25 +121,29 @@ public final class RestoreTopicCommand extends InspectCommand {
     private final Confirmation confirmation = new Confirmation();
 
     @Mixin
-    private final BrokerOptions brokers = new BrokerOptions();
-
-    @Mixin
     private final PluginOptions plugin = new PluginOptions();
 
     @Mixin
     private final OutputOption output = new OutputOption();
 
     @Override
+    protected boolean canUseMetadataTopic() {
+        return false;
+    }
+
+    @Override
     protected void run(CatalogueReader catalogue) {
-        KafkaConnection connection = brokers.required();
+        KafkaConnection connection = brokerOptions().required();
         if (filter().topic() == null) {
             throw CommandException.usage("--topic is missing: give the name or the id of the deleted topic");
         }
         if (mayLackRows() && !skipMissing) {
             throw CommandException.refused(
-                    "the copy could miss records whose objects still exist. Run 'shelfmark repair' first, or"
+                    "the copy could miss records whose objects still exist. Resolve the warning above first, or"
                             + " add --skip-missing to copy only the segments that have a row");
         }
+        // The operator has accepted that rows may be missing.
+        exitWith(ExitCode.OK.code());
         output.require(COLUMNS);
         SegmentLayout names = SegmentLayout.named(
                 layout != null ? layout : setting(CommandKeys.BUCKET_LAYOUT).orElse("aiven"));
@@ -182,7 +186,7 @@ public final class RestoreTopicCommand extends InspectCommand {
      */
     private List<DeletedLog> findDeleted(CatalogueReader catalogue) {
         List<DeletedLog> logs = new ArrayList<>();
-        try (Brokers cluster = context().brokers().connect(brokers.required())) {
+        try (Brokers cluster = context().brokers().connect(brokerOptions().required())) {
             cluster.requireReleaseFor("'shelfmark restore topic'");
             PartitionFilter ofCluster = new PartitionFilter(
                     Objects.requireNonNullElseGet(filter().cluster(), cluster::clusterId),

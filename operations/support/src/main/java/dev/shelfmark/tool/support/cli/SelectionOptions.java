@@ -7,16 +7,14 @@ import dev.shelfmark.tool.support.failure.CommandException;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that select clusters, topics and partitions, and that limit how fast their rows are read. */
 public final class SelectionOptions {
 
-    @Option(
-            names = "--cluster",
-            paramLabel = "ID",
-            description = "Include only this Kafka cluster. The default is all clusters in the catalogue.")
-    private @Nullable String cluster;
+    @Mixin
+    private final ClusterOption cluster = new ClusterOption();
 
     @Option(
             names = "--topic",
@@ -39,23 +37,28 @@ public final class SelectionOptions {
                     + " at most 20000 rows per second from DynamoDB, unless every cluster is recovering.")
     private @Nullable Double rowsPerSecond;
 
-    /** Returns the filter that the options describe. */
-    public PartitionFilter filter() {
-        return new PartitionFilter(cluster, topic, partitions);
+    public ClusterOption cluster() {
+        return cluster;
     }
 
-    /**
-     * Opens the store's listings at the chosen read rate, and warns if brokers refuse the catalogue.
-     *
-     * @throws CommandException if an option is out of range
-     */
-    public CatalogueListing openListing(StoreHandle store) {
+    /** Returns the filter that the options describe. */
+    public PartitionFilter filter() {
+        return new PartitionFilter(cluster.id(), topic, partitions);
+    }
+
+    /** Fails if an option is out of range. */
+    public void validate() {
         if (rowsPerSecond != null && !(rowsPerSecond > 0)) {
             throw CommandException.usage("--rows-per-second must be above 0");
         }
         if (partitions.stream().anyMatch(number -> number < 0)) {
             throw CommandException.usage("--partition must be 0 or more");
         }
+    }
+
+    /** Opens the store's listings at the chosen read rate, and warns if brokers refuse the catalogue. */
+    public CatalogueListing openListing(StoreHandle store) {
+        validate();
         CatalogueListing listing = store.listing();
         listing.verify();
         store.warnOfRefusals();

@@ -13,9 +13,11 @@ import dev.shelfmark.store.admin.PacedListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
 import dev.shelfmark.tool.support.cluster.OldBrokers;
+import dev.shelfmark.tool.support.cluster.OutdatedCatalogue;
 import dev.shelfmark.tool.support.cluster.Statuses;
 import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +39,7 @@ public final class StoreHandle {
     private final ToolContext context;
     private final Messages err;
     private @Nullable CatalogueStore store;
+    private @Nullable StoreHandle outdated;
     private boolean warned;
 
     StoreHandle(
@@ -56,8 +59,10 @@ public final class StoreHandle {
                 err);
     }
 
-    StoreHandle(TopicCopy copy, ToolContext context, Messages err) {
+    /** @param outdated the store for which the copy stands in, which this handle then owns; null if there is none */
+    StoreHandle(TopicCopy copy, @Nullable StoreHandle outdated, ToolContext context, Messages err) {
         this(MetadataTopic.NAME, copy::store, copy, Retention.NONE, context, err);
+        this.outdated = outdated;
     }
 
     private StoreHandle(
@@ -161,14 +166,27 @@ public final class StoreHandle {
         return copy == null ? PacedListing.of(listing()) : copy;
     }
 
-    /** Returns the copy of Kafka's metadata topic if the command works without a database. */
+    /** Returns the copy of Kafka's metadata topic if the command reads that instead of a catalogue. */
     public Optional<TopicCopy> copy() {
         return Optional.ofNullable(copy);
+    }
+
+    /** Returns the store for which the {@link #copy} stands in. Its rows are outdated, but brokers still report to it. */
+    public Optional<StoreHandle> outdated() {
+        return Optional.ofNullable(outdated);
+    }
+
+    /** Returns why this store's rows of a cluster are outdated, as {@link OutdatedCatalogue#why} does. */
+    public Optional<String> whyOutdated(String clusterId, @Nullable Brokers brokers) {
+        Brokers own = brokers != null && brokers.clusterId().equals(clusterId) ? brokers : null;
+        ClusterStatus status = ClusterStatus.read(administration(), clusterId, context.now());
+        return OutdatedCatalogue.why(status, administration(), listing(), own);
     }
 
     /** Closes the store. Only the code that created the handle should call this. */
     public void close() {
         copy().ifPresent(TopicCopy::close);
+        outdated().ifPresent(StoreHandle::close);
         Optional.ofNullable(store).ifPresent(CatalogueStore::close);
     }
 }

@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.support.cli;
 
 import dev.shelfmark.store.StoreContext.Role;
+import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.tool.support.console.EscapingWriter;
 import dev.shelfmark.tool.support.console.MessageWriter;
 import dev.shelfmark.tool.support.console.Messages;
@@ -37,7 +38,7 @@ public abstract class ToolCommand implements Callable<Integer> {
     /** A command that connects again and again, such as the monitor, gives each warning about the store once. */
     private final Set<String> saidOfTheStore = ConcurrentHashMap.newKeySet();
 
-    private @Nullable Brokers brokersOfCopy;
+    private @Nullable Brokers connected;
     private @Nullable ProgressDisplay progress;
 
     /** Does the work. The store is closed afterwards. */
@@ -62,8 +63,8 @@ public abstract class ToolCommand implements Callable<Integer> {
             if (target != null) {
                 target.close();
             }
-            if (brokersOfCopy != null) {
-                brokersOfCopy.close();
+            if (connected != null) {
+                connected.close();
             }
         }
     }
@@ -83,21 +84,98 @@ public abstract class ToolCommand implements Callable<Integer> {
     }
 
     /**
-     * Makes {@link #target} a copy of Kafka's metadata topic if brokers are configured but no store is. This is only
-     * for commands that read, and must be called before {@link #target}.
+     * Connects a command that reads to its brokers, which choose the cluster unless the operator has named one. The
+     * connection is closed when the command ends.
+     *
+     * @return null if no brokers are configured, or if they belong to another cluster than the chosen one
      */
-    protected final void useMetadataTopicIfNoStore(BrokerOptions brokers) {
+    protected final @Nullable Brokers chooseCluster(ClusterOption cluster, BrokerOptions options) {
+        if (namesStore()) {
+            // A fault of the store shows at once, whereas brokers that are down keep us waiting.
+            target().listing().verify();
+        }
+        Brokers brokers = options.connect(context(), null);
+        connected = brokers;
+        if (brokers == null) {
+            return null;
+        }
+        cluster.defaultTo(clusterOf(brokers));
+        if (!cluster.excludesBrokers()) {
+            return brokers;
+        }
+        String mismatch = "the brokers belong to cluster " + brokers.clusterId() + ", not " + cluster.id();
+        if (!namesStore()) {
+            throw CommandException.refused(mismatch + "; check the address and the cluster's id");
+        }
+        err().note(mismatch + ", so the answer comes from the catalogue alone");
+        return null;
+    }
+
+    private String clusterOf(Brokers brokers) {
+        try {
+            return brokers.clusterId();
+        } catch (CommandException e) {
+            throw namesStore() && e.exitCode() == ExitCode.KAFKA
+                    ? CommandException.as(e, e.getMessage() + ". To work without them, add --bootstrap-server none")
+                    : e;
+        }
+    }
+
+    /** Makes {@link #target} a copy of Kafka's metadata topic if no store is configured. */
+    protected final void useMetadataTopicIfNoStore(@Nullable Brokers brokers) {
         if (namesStore()) {
             return;
         }
-        brokersOfCopy = brokers.connect(context(), null);
-        if (brokersOfCopy == null) {
+        if (brokers == null) {
             throw CommandException.usage(
                     "neither brokers nor a store are configured. To read Kafka's metadata topic, add"
                             + " --bootstrap-server HOST:PORT. To read Shelfmark's catalogue, use --config FILE (or "
                             + ConfigOption.VARIABLE + ") with a file that sets 'store'");
         }
-        target = new StoreHandle(topicCopyOpener().copyMetadataTopic(brokersOfCopy, progress()), context(), err());
+        useMetadataTopic(brokers);
+    }
+
+    private void useMetadataTopic(Brokers brokers) {
+        target = new StoreHandle(topicCopyOpener().copyMetadataTopic(brokers, progress()), target, context(), err());
+    }
+
+    /**
+     * Makes {@link #target} current for the chosen clusters. It becomes a copy of Kafka's metadata topic if that is the
+     * source of truth.
+     *
+     * @param brokers the result of {@link #chooseCluster}
+     * @throws CommandException if the rows of a chosen cluster are outdated, and its topic cannot be read instead
+     */
+    protected final void useSourceOfTruth(ClusterOption cluster, @Nullable Brokers brokers) {
+        useMetadataTopicIfNoStore(brokers);
+        List<String> chosen = chosenClusters(cluster);
+        for (String id : chosen) {
+            String why = target().whyOutdated(id, brokers).orElse(null);
+            if (why == null) {
+                continue;
+            }
+            if (brokers == null || !chosen.equals(List.of(brokers.clusterId()))) {
+                throw CommandException.refused("the catalogue is outdated, because " + why
+                        + ". To read that topic, name the cluster's brokers with --bootstrap-server"
+                        + (chosen.size() > 1 ? ", and ask about one cluster at a time with --cluster ID" : ""));
+            }
+            try {
+                useMetadataTopic(brokers);
+            } catch (CommandException e) {
+                throw CommandException.as(e, why + ", but that topic cannot be used: " + e.getMessage());
+            }
+            err().note(why + ", so the answer comes from that topic");
+        }
+    }
+
+    /** Returns the ids of the chosen clusters. A single one need not be registered. */
+    protected final List<String> chosenClusters(ClusterOption cluster) {
+        String id = cluster.id();
+        return id != null
+                ? List.of(id)
+                : target().listing().clusters().stream()
+                        .map(ClusterRecord::clusterId)
+                        .toList();
     }
 
     /** Whether the operator intends to use a store, rather than Kafka's metadata topic. */

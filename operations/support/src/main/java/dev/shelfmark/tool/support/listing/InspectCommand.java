@@ -5,30 +5,33 @@ import dev.shelfmark.audit.status.ClusterStatus;
 import dev.shelfmark.audit.status.Problem;
 import dev.shelfmark.store.ZeroPadded;
 import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.SelectionOptions;
 import dev.shelfmark.tool.support.cli.StoreHandle;
 import dev.shelfmark.tool.support.cli.ToolCommand;
-import dev.shelfmark.tool.support.cluster.SourceOfTruthNotice;
 import dev.shelfmark.tool.support.cluster.Statuses;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 
 /**
- * The base of the commands that read the catalogue: opens the store's listings, selects clusters, topics and
- * partitions, and limits the read rate.
+ * The base of the commands that read segments. It chooses the cluster and its source of truth, selects topics and
+ * partitions, and limits the read rate. If rows may be missing, the command still prints, but exits with 1.
  */
 public abstract class InspectCommand extends ToolCommand {
 
     @Mixin
     private final SelectionOptions selection = new SelectionOptions();
 
+    @Mixin
+    private final BrokerOptions brokerOptions = new BrokerOptions();
+
+    private @Nullable Brokers brokers;
     private boolean mayLackRows;
 
     @Override
@@ -38,15 +41,13 @@ public abstract class InspectCommand extends ToolCommand {
 
     @Override
     protected final void run() {
-        chooseSource();
+        selection.validate();
+        brokers = chooseCluster(selection.cluster(), brokerOptions);
+        if (canUseMetadataTopic()) {
+            useSourceOfTruth(selection.cluster(), brokers);
+        }
         CatalogueListing listing = selection.openListing(target());
-        SourceOfTruthNotice.ofAll(
-                        listing.clusters(), filter().cluster(), context().now())
-                .forEach(err()::note);
-        listing.clusters().stream()
-                .map(ClusterRecord::clusterId)
-                .filter(id -> filter().cluster() == null || id.equals(filter().cluster()))
-                .forEach(id -> warnOfMissingRows(id, listing));
+        chosenClusters(selection.cluster()).forEach(id -> warnOfMissingRows(id, listing));
         CatalogueReader reader = new CatalogueReader(listing, context(), progress());
         run(reader);
         warnIfCopyIsIncomplete();
@@ -56,8 +57,13 @@ public abstract class InspectCommand extends ToolCommand {
         }
     }
 
-    /** Runs first. A command that also works without a database calls {@link #useMetadataTopicIfNoStore} here. */
-    protected void chooseSource() {}
+    /**
+     * Whether Kafka's metadata topic has what the command needs. If not, the command gets the catalogue even if that is
+     * outdated, which then counts as {@linkplain #mayLackRows missing rows}.
+     */
+    protected boolean canUseMetadataTopic() {
+        return true;
+    }
 
     private void warnOfMissingRows(String clusterId, CatalogueListing listing) {
         List<Problem> problems = ClusterStatus.read(
@@ -70,12 +76,21 @@ public abstract class InspectCommand extends ToolCommand {
                         .toList(),
                 err());
         if (!problems.isEmpty()) {
-            mayLackRows = true;
-            err().warning("until that is resolved, rows may be missing from the catalogue of cluster " + clusterId);
+            noteMissingRows("until that is resolved, rows may be missing from the catalogue of cluster " + clusterId);
+        }
+        if (!canUseMetadataTopic()) {
+            target().whyOutdated(clusterId, brokers)
+                    .ifPresent(why -> noteMissingRows("the catalogue lacks the latest changes, because " + why));
         }
     }
 
-    /** Whether brokers doubt that the selected partitions have all their rows. The operator has been warned. */
+    private void noteMissingRows(String warning) {
+        mayLackRows = true;
+        err().warning(warning);
+        exitWith(ExitCode.REFUSED.code());
+    }
+
+    /** Whether the selected partitions may lack rows. The operator has been warned. */
     protected final boolean mayLackRows() {
         return mayLackRows;
     }
@@ -93,16 +108,18 @@ public abstract class InspectCommand extends ToolCommand {
         return selection.filter();
     }
 
-    /** Prints and returns a notice if brokers are named and the catalogue does not know their cluster. */
-    protected final Optional<String> noteIfUnregistered(@Nullable Brokers brokers) {
-        if (brokers == null
-                || target().administration().cluster(brokers.clusterId()).isPresent()) {
-            return Optional.empty();
-        }
-        Optional<String> notice = SourceOfTruthNotice.of(
-                brokers.clusterId(), Optional.empty(), context().now());
-        notice.ifPresent(err()::note);
-        return notice;
+    /** Returns the brokers, which the caller must not close; null if none of a chosen cluster are configured. */
+    protected final @Nullable Brokers brokers() {
+        return brokers;
+    }
+
+    protected final BrokerOptions brokerOptions() {
+        return brokerOptions;
+    }
+
+    /** Whether the configured brokers, and so the rest of the configuration file, belong to a cluster that was not chosen. */
+    protected final boolean isAboutAnotherCluster() {
+        return selection.cluster().excludesBrokers();
     }
 
     /**

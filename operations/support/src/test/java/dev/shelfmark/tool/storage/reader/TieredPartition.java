@@ -47,7 +47,7 @@ import org.apache.kafka.storage.internals.log.TransactionIndex;
  * Partition 0 of the topic {@code orders}, with its rows and its objects. Kafka's own classes write the indexes and the
  * producer snapshots. A record's value is {@code v} and its offset, and its timestamp is its offset in seconds.
  */
-final class TieredPartition {
+public final class TieredPartition {
 
     private static final Compression[] CODECS = {
         Compression.NONE,
@@ -56,10 +56,10 @@ final class TieredPartition {
         Compression.zstd().build()
     };
 
-    final Shell shell;
-    final AuditFixture rows;
-    final DirectoryPlugin.Control plugin;
-    final Path brokerFile;
+    public final Shell shell;
+    public final AuditFixture rows;
+    public final DirectoryPlugin.Control plugin;
+    public final Path brokerFile;
 
     private final Path directory;
     private final Path bucket;
@@ -71,7 +71,7 @@ final class TieredPartition {
     private long uploaded;
     private int epoch;
 
-    TieredPartition(Path directory) throws IOException {
+    public TieredPartition(Path directory) throws IOException {
         this.directory = directory;
         shell = new Shell(directory);
         shell.registered();
@@ -88,12 +88,12 @@ final class TieredPartition {
     }
 
     /** Runs a command with the broker's file. */
-    Shell.Result run(String command) {
+    public Shell.Result run(String command) {
         return shell.runConfigured(command, "--broker-config", brokerFile.toString());
     }
 
     /** Appends batches of two records each, outside any transaction. */
-    TieredPartition write(int batches) {
+    public TieredPartition write(int batches) {
         for (int i = 0; i < batches; i++) {
             Compression codec = CODECS[log.size() % CODECS.length];
             append(MemoryRecords.withRecords(end, codec, epoch, record(end), record(end + 1)));
@@ -102,21 +102,21 @@ final class TieredPartition {
     }
 
     /** Appends a batch of one record. */
-    TieredPartition write(SimpleRecord record) {
+    public TieredPartition write(SimpleRecord record) {
         return append(MemoryRecords.withRecords(end, Compression.NONE, epoch, record));
     }
 
     /** Appends one record to a producer's transaction. */
-    TieredPartition transactional(long producer) {
+    public TieredPartition transactional(long producer) {
         return append(MemoryRecords.withTransactionalRecords(
                 end, Compression.NONE, producer, (short) 0, 0, epoch, record(end)));
     }
 
-    TieredPartition commit(long producer) {
+    public TieredPartition commit(long producer) {
         return mark(producer, ControlRecordType.COMMIT);
     }
 
-    TieredPartition abort(long producer) {
+    public TieredPartition abort(long producer) {
         return mark(producer, ControlRecordType.ABORT);
     }
 
@@ -126,13 +126,13 @@ final class TieredPartition {
     }
 
     /** Leaves offsets out, as compaction does. */
-    TieredPartition skip(int offsets) {
+    public TieredPartition skip(int offsets) {
         end += offsets;
         return this;
     }
 
     /** Elects a leader whose log ends at this offset, and whose next upload begins at the other. */
-    TieredPartition elect(long logEnd, long nextUpload) {
+    public TieredPartition elect(long logEnd, long nextUpload) {
         epoch++;
         end = logEnd;
         uploaded = nextUpload;
@@ -151,12 +151,12 @@ final class TieredPartition {
     }
 
     /** Uploads what was written since the last upload as one segment. */
-    SegmentRecord upload() throws IOException {
+    public SegmentRecord upload() throws IOException {
         return upload(row -> row);
     }
 
     /** The same with a row that differs. */
-    SegmentRecord upload(UnaryOperator<SegmentRecord.Builder> change) throws IOException {
+    public SegmentRecord upload(UnaryOperator<SegmentRecord.Builder> change) throws IOException {
         File local = Files.createTempDirectory(directory, "log").toFile();
         ProducerStateManager producers = new ProducerStateManager(
                 new TopicPartition("orders", 0),
@@ -236,12 +236,12 @@ final class TieredPartition {
     }
 
     /** Returns the file of an object: {@code log}, or the name of an index type. */
-    Path object(SegmentRecord row, String name) {
+    public Path object(SegmentRecord row, String name) {
         return bucket.resolve(row.segmentId() + "." + name);
     }
 
     /** Changes the bytes of an object. */
-    void damage(SegmentRecord row, String name, UnaryOperator<ByteBuffer> change) throws IOException {
+    public void damage(SegmentRecord row, String name, UnaryOperator<ByteBuffer> change) throws IOException {
         ByteBuffer changed = change.apply(ByteBuffer.wrap(Files.readAllBytes(object(row, name))));
         Files.write(object(row, name), Utils.toArray(changed));
     }
@@ -254,7 +254,7 @@ final class TieredPartition {
     }
 
     /** Lets broker 1 report that this partition of the topic has lost changes. */
-    void quarantine(int partition) {
+    public void quarantine(int partition) {
         PartitionKey key = new PartitionKey(Shell.CLUSTER, rows.key().topicId(), partition);
         QuarantineNotice notice = new QuarantineNotice(
                 List.of(new QuarantinedPartition(key, "orders", Quarantine.lostCommits(1_000_000_000))), 0, 0);
