@@ -36,8 +36,13 @@ public record Deadline(long atNanos, Ticker ticker) {
 
     /** Waits until a condition holds, the deadline passes, or the thread is interrupted. */
     public void await(BooleanSupplier condition) {
+        await(POLL_INTERVAL, condition);
+    }
+
+    /** Like {@link #await(BooleanSupplier)}, with a longer pause for a condition that sends a request. */
+    public void await(Duration pause, BooleanSupplier condition) {
         while (!condition.getAsBoolean() && !passed() && !Thread.currentThread().isInterrupted()) {
-            ticker.sleep(POLL_INTERVAL);
+            ticker.sleep(pause);
         }
     }
 }

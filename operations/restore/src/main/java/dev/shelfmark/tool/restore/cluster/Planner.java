@@ -196,7 +196,8 @@ final class Planner {
                 new GroupPositions(backup, topics, this::note).plan(),
                 Map.of(),
                 Map.of(),
-                Plan.UNKNOWN_PARTITIONS);
+                Plan.UNKNOWN_PARTITIONS,
+                0);
         return new Proposal(plan, losses, notes(), lastSegments);
     }
 

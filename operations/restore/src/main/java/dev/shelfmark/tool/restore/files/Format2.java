@@ -63,7 +63,8 @@ final class Format2 {
                     groups,
                     Map.of(),
                     Map.of(),
-                    Plan.UNKNOWN_PARTITIONS);
+                    Plan.UNKNOWN_PARTITIONS,
+                    0);
         }
     }
 

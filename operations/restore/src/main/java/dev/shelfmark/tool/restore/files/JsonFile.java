@@ -12,17 +12,19 @@ import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
+import com.google.common.io.ByteStreams;
 import com.google.common.io.CountingOutputStream;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.FileErrors;
 import java.io.ByteArrayOutputStream;
-import java.io.FilterInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.apache.commons.io.input.TeeInputStream;
 
 /** Reads and writes a {@link SettingsBackup} or a {@link Plan}. */
 public final class JsonFile {
@@ -69,14 +71,15 @@ public final class JsonFile {
     public static <T> T read(Path file, Class<T> type, String writer) {
         String damaged = file + " is damaged, or was not written by 'shelfmark " + writer + "': ";
         try {
-            Scanned scanned = scan(file, limitOf(type));
-            if (scanned.version != VERSION && scanned.version != Format2.VERSION) {
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            int version = scan(file, limitOf(type), bytes);
+            if (version != VERSION && version != Format2.VERSION) {
                 throw CommandException.usage(
                         file + " was not written by 'shelfmark " + writer + "' in format " + Format2.VERSION + " or "
                                 + VERSION + ". Choose another file, or use the version of Shelfmark that wrote it");
             }
-            ObjectReader reader = (scanned.version == VERSION ? CURRENT : PREVIOUS).readerFor(type);
-            byte[] content = scanned.bytes.toByteArray();
+            ObjectReader reader = (version == VERSION ? CURRENT : PREVIOUS).readerFor(type);
+            byte[] content = bytes.toByteArray();
             try {
                 return reader.readValue(content);
             } catch (JacksonException e) {
@@ -89,50 +92,38 @@ public final class JsonFile {
         }
     }
 
-    /** Checks the syntax while it reads, so that a device or a large file of another kind fails at its first bytes. */
-    private static Scanned scan(Path file, int limit) throws IOException {
+    /**
+     * Returns a file's version, or 0. The syntax is checked on the way, so that a device or a large file of another kind
+     * fails at its first bytes.
+     *
+     * @param copy receives the bytes, because a pipe can be read only once
+     */
+    private static int scan(Path file, int limit, ByteArrayOutputStream copy) throws IOException {
         if (Files.size(file) > limit) {
             throw tooLarge(file, limit);
         }
-        try (Scanned scanned = new Scanned(file, limit);
-                JsonParser json = CURRENT.createParser(scanned)) {
+        int version = 0;
+        try (InputStream in = new TeeInputStream(ByteStreams.limit(Files.newInputStream(file), limit + 1L), copy);
+                JsonParser json = CURRENT.createParser(in)) {
             if (json.nextToken() == JsonToken.START_OBJECT) {
                 for (String key = json.nextFieldName(); key != null; key = json.nextFieldName()) {
                     json.nextToken();
                     if (key.equals("version")) {
-                        scanned.version = json.getValueAsInt();
+                        version = json.getValueAsInt();
                     }
                     json.skipChildren();
                 }
                 json.nextToken();
             }
-            return scanned;
-        }
-    }
-
-    /** Keeps the bytes that the parser has read, because a pipe can be read only once. */
-    private static final class Scanned extends FilterInputStream {
-        final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        int version;
-
-        private final Path file;
-        private final int limit;
-
-        Scanned(Path file, int limit) throws IOException {
-            super(Files.newInputStream(file));
-            this.file = file;
-            this.limit = limit;
-        }
-
-        @Override
-        public int read(byte[] buffer, int offset, int length) throws IOException {
-            int count = super.read(buffer, offset, length);
-            if (bytes.size() + count > limit) {
-                throw tooLarge(file, limit);
+        } catch (JacksonException e) {
+            if (copy.size() <= limit) {
+                throw e;
             }
-            bytes.write(buffer, offset, Math.max(0, count));
-            return count;
         }
+        if (copy.size() > limit) {
+            throw tooLarge(file, limit);
+        }
+        return version;
     }
 
     private static CommandException tooLarge(Path file, int limit) {

@@ -18,6 +18,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param shareGroupSettings the settings to give the share groups, by group id
  * @param metadataTopicPartitions how many partitions the new brokers expect Kafka's metadata topic to have, or {@link
  *     #UNKNOWN_PARTITIONS}
+ * @param minInSyncReplicas the cluster-wide default of {@code min.insync.replicas} to set, or 0 to leave it alone
  */
 public record Plan(
         int version,
@@ -30,7 +31,8 @@ public record Plan(
         Map<String, List<SettingsBackup.Position>> groups,
         Map<String, List<SettingsBackup.Position>> shareGroups,
         Map<String, Map<String, String>> shareGroupSettings,
-        int metadataTopicPartitions) {
+        int metadataTopicPartitions,
+        int minInSyncReplicas) {
 
     /** The metadata topic's partition count in a plan of format 2, or if the nodes' files do not show it. */
     public static final int UNKNOWN_PARTITIONS = 0;
@@ -101,7 +103,8 @@ public record Plan(
                 without(names, groups),
                 without(names, shareGroups),
                 shareGroupSettings,
-                metadataTopicPartitions);
+                metadataTopicPartitions,
+                minInSyncReplicas);
     }
 
     private static Map<String, List<SettingsBackup.Position>> without(

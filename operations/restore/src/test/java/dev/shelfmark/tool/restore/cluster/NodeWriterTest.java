@@ -87,7 +87,8 @@ class NodeWriterTest {
                 Map.of(),
                 Map.of(),
                 Map.of(),
-                Plan.UNKNOWN_PARTITIONS);
+                Plan.UNKNOWN_PARTITIONS,
+                0);
         List<Node> nodes = List.of(
                 ofDynamicQuorum(1, "broker"), ofDynamicQuorum(2, "controller"), ofDynamicQuorum(3, "controller"));
         String user = "SCRAM-SHA-256=[name=only-for-controllers,password=secret]";

@@ -585,7 +585,8 @@ class RestoreClusterCommandTest {
                         Map.of(),
                         Map.of(),
                         Map.of(),
-                        Plan.UNKNOWN_PARTITIONS));
+                        Plan.UNKNOWN_PARTITIONS,
+                        0));
 
         return shell.runConfigured(List.of("restore finish --bootstrap-server new.invalid:9092"), "--from=" + to);
     }

@@ -54,7 +54,8 @@ final class RestoredClusterTest {
                 groups,
                 Map.of(),
                 Map.of(),
-                Plan.UNKNOWN_PARTITIONS);
+                Plan.UNKNOWN_PARTITIONS,
+                0);
     }
 
     private void assertWaitsFor(String partition, Consumer<RestoredCluster> step) {
