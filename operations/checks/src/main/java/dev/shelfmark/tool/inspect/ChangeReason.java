@@ -3,8 +3,8 @@ package dev.shelfmark.tool.inspect;
 import dev.shelfmark.audit.Change;
 import dev.shelfmark.audit.Segment;
 import dev.shelfmark.tool.support.cluster.Actor;
+import dev.shelfmark.tool.support.cluster.RetentionLimits;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -55,10 +55,9 @@ final class ChangeReason {
         if (change.segment().isEmpty() || topic == null) {
             return "retention, delete-records or an unclean election";
         }
-        Duration age = Duration.between(
-                change.segment().flatMap(Segment::maxTimestamp).orElse(Instant.EPOCH),
-                change.changedAt().orElse(change.recordedAt()));
-        if (topic.retentionMs() >= 0 && age.compareTo(Duration.ofMillis(topic.retentionMs())) >= 0) {
+        Instant newest = change.segment().flatMap(Segment::maxTimestamp).orElse(Instant.EPOCH);
+        if (RetentionLimits.of(topic)
+                .hasExpired(newest.toEpochMilli(), change.changedAt().orElse(change.recordedAt()))) {
             return "retention.ms";
         }
         if (topic.retentionBytes() >= 0) {

@@ -77,7 +77,7 @@ public final class RetentionProgress {
     public RetentionProgress(
             Collection<SegmentRecord> oldestRows, PartitionLog log, long remoteBytes, long waitingBytes) {
         this.log = log;
-        this.limits = new RetentionLimits(log.topic().retentionMs(), log.topic().retentionBytes());
+        this.limits = RetentionLimits.of(log.topic());
         List<SegmentRecord> stored = oldestRows.stream()
                 .filter(row -> row.state().live() && RemoteSize.wasUploaded(row))
                 .sorted(Comparator.comparingLong(SegmentRecord::startOffset))
@@ -126,17 +126,18 @@ public final class RetentionProgress {
                 continue;
             }
             boolean misdated = row.maxTimestampMs() > row.eventTimestampMs() + CLOCK_SKEW.toMillis();
-            long ageMs = now.toEpochMilli() - (misdated ? row.eventTimestampMs() : row.maxTimestampMs());
-            if (limits.ms() < 0 || (!misdated && ageMs < limits.ms())) {
+            long writtenMs = misdated ? row.eventTimestampMs() : row.maxTimestampMs();
+            boolean expired = limits.hasExpired(writtenMs, now);
+            if (limits.ms() < 0 || (!misdated && !expired)) {
                 // Retention may see this segment instead of the others that begin with the same retained record.
                 due.removeIf(other -> other.endOffset() >= log.start()
                         && Math.max(other.startOffset(), log.start()) >= row.startOffset());
                 break;
             }
             blocker = blocker == null ? row : blocker;
-            if (ageMs >= limits.ms()) {
+            if (expired) {
                 due.add(row);
-                long expiredMs = now.toEpochMilli() - (ageMs - limits.ms());
+                long expiredMs = writtenMs + limits.ms();
                 blockedSinceMs = Math.min(blockedSinceMs, Math.max(expiredMs, row.eventTimestampMs()));
             }
         }
@@ -171,7 +172,7 @@ public final class RetentionProgress {
      * exactly after that segment, and Kafka's sum, which includes the leftovers, would have given the segment up.
      */
     public boolean hasExpiredTooEarly(Instant now) {
-        if (limits.bytes() < 0 || retainedBytes < 0 || retainedBytes >= limits.bytes() || leftovers.isEmpty()) {
+        if (limits.bytes() < 0 || retainedBytes < 0 || limits.isReachedBy(retainedBytes) || leftovers.isEmpty()) {
             return false;
         }
         SegmentRecord last = leftovers.get(leftovers.size() - 1);
@@ -185,7 +186,7 @@ public final class RetentionProgress {
     }
 
     private boolean reachesLimitWithout(SegmentRecord leftover) {
-        return retainedBytes + sizeOf(leftovers) - leftover.sizeInBytes() >= limits.bytes();
+        return limits.isReachedBy(retainedBytes + sizeOf(leftovers) - leftover.sizeInBytes());
     }
 
     /** The size of the log from its start offset on, or -1 if unknown. */

@@ -13,6 +13,7 @@ import dev.shelfmark.tool.check.snapshot.SegmentObjects;
 import dev.shelfmark.tool.check.snapshot.TopicExistence;
 import dev.shelfmark.tool.support.cluster.Actor;
 import dev.shelfmark.tool.support.cluster.Expiry;
+import dev.shelfmark.tool.support.cluster.RetentionLimits;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.time.Instant;
@@ -189,7 +190,8 @@ public final class OrphanRules {
      */
     private long firstWantedOffset(SegmentRecord segment, SegmentObjects objects) {
         TopicInfo topic = snapshot.topic().info();
-        boolean hasExpired = topic != null && (Expiry.isOld(segment, topic, snapshot.now()) || isFull.get());
+        boolean hasExpired = topic != null
+                && (RetentionLimits.of(topic).hasExpired(segment.maxTimestampMs(), snapshot.now()) || isFull.get());
         if (hasExpired) {
             return snapshot.log().start();
         }

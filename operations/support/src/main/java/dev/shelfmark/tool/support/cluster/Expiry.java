@@ -99,11 +99,6 @@ public record Expiry(
         return isFullWith(inLineage(readable, epochStarts(rows, readable)));
     }
 
-    /** Whether a segment is older than {@code retention.ms}. */
-    public static boolean isOld(SegmentRecord segment, TopicInfo topic, Instant now) {
-        return topic.retentionMs() >= 0 && segment.maxTimestampMs() < now.toEpochMilli() - topic.retentionMs();
-    }
-
     /** Whether a broker has at least begun to delete a segment whose upload had finished. */
     public static boolean isDeletedByBroker(SegmentRecord row) {
         return row.finishedVersion() != 0 && row.state().inDeletion() && row.brokerId() != Actor.REPAIR;
@@ -111,7 +106,7 @@ public record Expiry(
 
     /** Whether these segments and the local log reach {@code retention.bytes}. Kafka then deletes all before them. */
     private boolean isFullWith(List<SegmentRecord> readable) {
-        if (topic.retentionBytes() < 0 || onDisk == null || onDisk.bytes() < 0) {
+        if (onDisk == null || onDisk.bytes() < 0) {
             return false;
         }
         long bytes = onDisk.bytes();
@@ -122,7 +117,7 @@ public record Expiry(
                 next = segment.endOffset() + 1;
             }
         }
-        return bytes >= topic.retentionBytes();
+        return RetentionLimits.of(topic).isReachedBy(bytes);
     }
 
     /**
@@ -155,7 +150,7 @@ public record Expiry(
     private long afterOldSegments(long from, List<SegmentRecord> uploaded) {
         long next = from;
         for (SegmentRecord row : uploaded) {
-            if (isOld(row, topic, now) && row.startOffset() <= next) {
+            if (RetentionLimits.of(topic).hasExpired(row.maxTimestampMs(), now) && row.startOffset() <= next) {
                 next = Math.max(next, row.endOffset() + 1);
             }
         }
