@@ -24,9 +24,11 @@ final class ConnectAdvice {
     private static final String AUTHORITY = "set sslrootcert in " + JdbcStoreConfig.URL
             + " to the certificate of the authority that signed the server's";
 
-    private static final String CLEAR_TEXT = "only a verified server gets a password in clear text: set"
-            + " sslmode=verify-full and sslrootcert in " + JdbcStoreConfig.URL
-            + ", or, if a connector or local proxy secures the connection, add requireAuth=password to it";
+    private static final String WEAK_LOGIN =
+            "only a verified server gets a password in clear text or as an MD5 hash: set"
+                    + " sslmode=verify-full in " + JdbcStoreConfig.URL
+                    + ", or use SCRAM on the server. If a connector or a proxy"
+                    + " secures the connection, add requireAuth=password or requireAuth=md5 to the URL";
 
     /** A properties file can garble a password: Java drops a lone backslash, and reads UTF-8 as ISO 8859-1. */
     private static final String ESCAPES =
@@ -74,7 +76,7 @@ final class ConnectAdvice {
         // A violation of requireAuth has no SQLSTATE of its own, but every translation of the message contains the
         // parameter's name.
         if (message.contains("requireAuth")) {
-            return message + "; " + CLEAR_TEXT;
+            return message + "; " + WEAK_LOGIN;
         }
         String state = SqlErrors.state(failure);
         String next = password != null && state.equals("28P01")
@@ -103,7 +105,9 @@ final class ConnectAdvice {
 
     private static @Nullable String nextStep(String message, String state, boolean withPassword) {
         return switch (state) {
-            case "28P01" -> GIVE_A_PASSWORD;
+            // If the driver has no password at all, it fails with another state.
+            case "28P01" ->
+                "no password is configured, so the driver took the one in ~/.pgpass or PGPASSFILE: correct it there";
             case "3D000" -> "correct the database in " + JdbcStoreConfig.URL + ", or create it";
             case SqlErrors.INSUFFICIENT_PRIVILEGE ->
                 "grant " + JdbcStoreConfig.USER + " the privilege to connect to the database";
@@ -124,7 +128,8 @@ final class ConnectAdvice {
         if (!withPassword && message.contains("no password was provided")) {
             return GIVE_A_PASSWORD;
         } else if (message.contains("does not support SSL")) {
-            return "switch ssl on in the server's postgresql.conf, or change sslmode in " + JdbcStoreConfig.URL;
+            return "switch ssl on in the server's postgresql.conf or, if you trust the whole network, set sslmode=disable in "
+                    + JdbcStoreConfig.URL;
         } else if (message.contains("requires a valid client certificate")) {
             return "set sslcert and sslkey in " + JdbcStoreConfig.URL;
         } else if (message.contains("TimeZone")) {

@@ -78,8 +78,9 @@ public record JdbcStoreConfig(Map<String, Object> values, String statementTimeou
         return new ConfigDef()
                 .define(URL, ConfigDef.Type.STRING, ConfigDef.NO_DEFAULT_VALUE, VALID_URL, Importance.HIGH, """
                         The address of the database, as jdbc:postgresql://host:port/database. If you list several hosts, only the \
-                        primary is used. Set up TLS with pgjdbc's parameters, such as ?sslmode=verify-full&sslrootcert=/path/ca.pem, and \
-                        add sslcert and sslkey for a client certificate. Parameters that pgjdbc does not know are rejected. The URL must \
+                        primary is used. A server on another host must have a certificate that Java's trust store or \
+                        ?sslrootcert=/path/ca.pem verifies, unless the URL sets sslmode. Add sslcert and sslkey for a client \
+                        certificate. Parameters that pgjdbc does not know are rejected. The URL must \
                         not contain a user or a password, because URLs are logged in plain text.""")
                 .define(USER, ConfigDef.Type.STRING, null, Importance.HIGH, """
                         The role to connect as. Give brokers a role that has only a broker's privileges, rather than the owner's role.""")

@@ -10,11 +10,9 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import org.apache.kafka.common.config.ConfigException;
 import org.postgresql.Driver;
 import org.postgresql.PGProperty;
-import org.postgresql.ssl.NonValidatingFactory;
 
 /**
  * The value of {@link JdbcStoreConfig#URL}, as pgjdbc parses it. URLs appear in logs, process lists and
@@ -25,8 +23,6 @@ record PostgresUrl(String text, Properties parsed) {
 
     /** The first version that can refuse to send a password in clear text. */
     private static final String OLDEST_DRIVER = "42.7.11";
-
-    private static final Pattern THIS_MACHINE = Pattern.compile("(?i)localhost|127(\\.[0-9]+){3}|\\[::1]");
 
     private static final Map<PGProperty, String> SETTINGS = new EnumMap<>(Map.of(
             PGProperty.USER, JdbcStoreConfig.USER,
@@ -60,8 +56,10 @@ record PostgresUrl(String text, Properties parsed) {
     static PostgresUrl of(String url) {
         try {
             PostgresUrl parsed = parse(url);
-            if (!parsed.verifiesServer()) {
-                parsed.parsed().putIfAbsent(PGProperty.REQUIRE_AUTH.getName(), "!password");
+            ServerTrust.addDefaults(parsed.parsed());
+            if (ServerTrust.trustsSystemWithoutName(parsed.parsed())) {
+                throw refused("sslrootcert=system needs sslmode=verify-full, because anybody can get a certificate from"
+                        + " a public authority");
             }
             return parsed;
         } catch (NoSuchFieldError | NoSuchMethodError e) {
@@ -103,6 +101,9 @@ record PostgresUrl(String text, Properties parsed) {
                         + setting);
             }
         });
+        if (String.valueOf(PGProperty.PG_HOST.getOrDefault(parsed)).contains("/")) {
+            throw refused("the host is a path, but pgjdbc cannot connect to a Unix socket: use localhost");
+        }
         refuseUnknown(parsed);
         refuseUnknownValues(parsed);
         // In simple mode, values are sent within the statement's text, and arrays lose their types. The problem would
@@ -119,34 +120,13 @@ record PostgresUrl(String text, Properties parsed) {
         return new PostgresUrl(url, parsed);
     }
 
-    /**
-     * Whether TLS verifies the server's identity. Without verification, an impostor could ask for the password in clear
-     * text.
-     */
-    private boolean verifiesServer() {
-        String mode = PGProperty.SSL_MODE.getOrDefault(parsed);
-        // For pgjdbc, ssl=true alone means verify-full.
-        boolean asks = mode == null
-                ? PGProperty.SSL.getBoolean(parsed)
-                : mode.toLowerCase(Locale.ROOT).startsWith("verify-");
-        return asks && !NonValidatingFactory.class.getName().equals(PGProperty.SSL_FACTORY.getOrDefault(parsed));
-    }
-
-    /**
-     * Returns a warning if somebody on the network could pose as the server. Apart from a certificate, SCRAM with channel
-     * binding and Kerberos prove the server's identity, and we assume that a cloud provider's connector does too.
-     */
+    /** Returns a warning if the URL's own parameters let somebody on the network pose as the server. */
     Optional<String> impostorWarning() {
-        boolean isSafe = verifiesServer()
-                || Arrays.stream(list(PGProperty.PG_HOST)).allMatch(THIS_MACHINE.asMatchPredicate())
-                || "require".equals(PGProperty.CHANNEL_BINDING.getOrDefault(parsed))
-                || "require".equals(PGProperty.GSS_ENC_MODE.getOrDefault(parsed))
-                || PGProperty.SOCKET_FACTORY.getOrDefault(parsed) != null;
-        return isSafe
+        return !ServerTrust.allowsImpostor(parsed)
                 ? Optional.empty()
                 : Optional.of("the identity of PostgreSQL at " + this
                         + " is not verified, so somebody on the network could pose"
-                        + " as that server, and capture the login. Set sslmode=verify-full and sslrootcert, and no sslfactory that"
+                        + " as that server, and capture the login. Set sslmode=verify-full, and no sslfactory that"
                         + " skips the check, in "
                         + JdbcStoreConfig.URL + " (docs/guides/postgresql.md#tls)");
     }

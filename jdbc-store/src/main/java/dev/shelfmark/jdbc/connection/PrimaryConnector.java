@@ -87,6 +87,7 @@ final class PrimaryConnector {
         Properties all = new Properties();
         all.putAll(properties);
         all.putAll(urlParameters);
+        ServerTrust.chooseAuthorities(all);
         PGProperty.TARGET_SERVER_TYPE.set(all, "any");
         // To the driver, 0 means no limit.
         PGProperty.LOGIN_TIMEOUT.set(all, Math.max(1, PostgresDataSource.seconds(deadline.left(loginTimeout))));

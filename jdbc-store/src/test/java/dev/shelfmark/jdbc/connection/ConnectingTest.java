@@ -187,7 +187,7 @@ final class ConnectingTest {
                 new JdbcStoreProvider().open(TestDatabase.context(settings, Duration.ofDays(7), StoreListener.NONE))) {
             assertThatThrownBy(store::verify)
                     .isInstanceOf(StoreException.class)
-                    .hasMessageContaining("sslmode in jdbc.url")
+                    .hasMessageContaining("sslmode=disable in jdbc.url")
                     .message()
                     .doesNotContain(JdbcStoreConfig.POOL_MAX_SIZE);
         }

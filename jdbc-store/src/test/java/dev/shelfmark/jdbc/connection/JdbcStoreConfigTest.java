@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
@@ -34,10 +35,9 @@ final class JdbcStoreConfigTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "db/kafka",
                 "db/kafka?sslmode=require",
-                "localhost,db/kafka",
-                "127.0.0.1.example.com/kafka",
+                "localhost,db/kafka?sslmode=prefer",
+                "127.0.0.1.example.com/kafka?sslmode=disable",
                 "db/kafka?sslmode=verify-full&sslfactory=org.postgresql.ssl.NonValidatingFactory"
             })
     void anUnverifiedServerOnAnotherMachineGetsAWarning(String address) {
@@ -59,6 +59,29 @@ final class JdbcStoreConfigTest {
     void aVerifiedOrLocalServerGetsNoWarning(String address) {
         assertThat(parse(JdbcStoreConfig.URL, "jdbc:postgresql://" + address).impostorWarning())
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "db/kafka                                | verify-full |",
+                "localhost,db/kafka                      | verify-full |",
+                "db/kafka?ssl=false                      | verify-full |",
+                "db/kafka?requireAuth=md5                | verify-full | md5",
+                "localhost/kafka?sslrootcert=system      | verify-full |",
+                "db/kafka?sslmode=require                | require     | !password,!md5",
+                "db/kafka?sslmode=disable&requireAuth=md5| disable     | md5",
+                "localhost/kafka                         |             | !password",
+                "db/kafka?channelBinding=require         |             | !password",
+                "db/kafka?gssEncMode=require             |             | !password",
+                "db/kafka?socketFactory=example.Connector|             | !password"
+            })
+    void aServerOnAnotherMachineIsVerifiedUnlessTheUrlSaysOtherwise(String address, String mode, String logins) {
+        Properties parameters = PostgresUrl.of("jdbc:postgresql://" + address).parsed();
+
+        assertThat(parameters.getProperty("sslmode")).isEqualTo(mode);
+        assertThat(parameters.getProperty("requireAuth")).isEqualTo(logins);
     }
 
     @Test
@@ -98,6 +121,8 @@ final class JdbcStoreConfigTest {
         "loginTimeout=2, jdbc.login.timeout.ms",
         "options=-c%20hunter2, jdbc.statement.timeout.ms",
         "preferQueryMode=simple, must not be simple",
+        "sslmode=verify-ca&sslrootcert=system, needs sslmode=verify-full",
+        "host=/run/postgresql, Unix socket",
         "sslmode=verify_full, sslmode=verify_full is none of disable",
         "sslmode=require;password=hunter2, sslmode=require... is none of",
         "channelBinding=required, channelBinding=required is none of",

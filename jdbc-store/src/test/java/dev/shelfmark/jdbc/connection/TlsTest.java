@@ -10,9 +10,13 @@ import dev.shelfmark.store.StoreContext.Role;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.StoreAdministration;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -26,13 +30,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** A failed TLS connection names its cause. */
 @Timeout(120)
 @Tag("integration")
+@Isolated("sets system properties")
 final class TlsTest {
 
     private static final Path PAGE = Path.of("..", "docs", "guides", "troubleshooting.md");
+
+    /** Reaches this machine, but counts as another one. */
+    private static final String REMOTE = "127.1";
 
     @TempDir
     static Path directory;
@@ -48,12 +57,19 @@ final class TlsTest {
         certificates.signed("good", "localhost", "-1d", 30);
         certificates.signed("expired", "localhost", "-10d", 5);
         certificates.signed("elsewhere", "db.example.com", "-1d", 30);
+        certificates.signed("remote", REMOTE, "-1d", 30);
         certificates.signed("client", "client", "-1d", 30);
         postgres.execute("postgres", "create role client login");
         postgres.createRole("token", postgres.password());
-        Files.writeString(
-                postgres.data().resolve("pg_hba.conf"),
-                "host all postgres all scram-sha-256\nhostssl all client all cert\nhost all token all password\n");
+        postgres.execute(
+                "postgres",
+                "set password_encryption = md5; create role old login password '" + postgres.password() + "'");
+        Files.writeString(postgres.data().resolve("pg_hba.conf"), """
+                host all postgres all scram-sha-256
+                hostssl all client all cert
+                host all token all password
+                host all old all md5
+                """);
         postgres.execute("postgres", "alter system set ssl_ca_file = '" + directory.resolve("ca.pem") + "'");
         postgres.execute("postgres", "alter system set ssl_cert_file = '" + directory.resolve("server.crt") + "'");
         postgres.execute("postgres", "alter system set ssl_key_file = '" + directory.resolve("server.key") + "'");
@@ -123,7 +139,8 @@ final class TlsTest {
                 "sslmode=verify-full&sslrootcert=" + directory.resolve("other.pem"),
                 "the server's certificate is not trusted: set sslrootcert in jdbc.url");
         refused("sslmode=verify-full&sslrootcert=/none.pem", "certificate file /none.pem: set sslrootcert");
-        refused("sslmode=verify-full", "root.crt: set sslrootcert in jdbc.url");
+        refused("sslmode=verify-full", "the server's certificate is not trusted: set sslrootcert in jdbc.url");
+        refused("sslmode=verify-ca", "root.crt: set sslrootcert in jdbc.url");
         reload("expired");
         refused(verifyFull(), "the server's certificate expired (NotAfter: ", "renew it");
         reload("elsewhere");
@@ -165,5 +182,69 @@ final class TlsTest {
             assertThatThrownBy(() -> connect(settings("token", unverified)))
                     .hasMessageContainingAll("sslmode=verify-full", "requireAuth=password");
         }
+    }
+
+    private static Map<String, String> remote(String user, String parameters) {
+        Map<String, String> settings = settings(user, parameters);
+        settings.computeIfPresent(JdbcStoreConfig.URL, (key, url) -> url.replace("localhost", REMOTE));
+        return settings;
+    }
+
+    @Test
+    void anUnverifiedServerOnAnotherMachineGetsNoMd5Hash() throws SQLException {
+        assertThatThrownBy(() -> connect(remote("old", ""))).hasMessageContaining("certificate is not trusted");
+        assertThatThrownBy(() -> connect(remote("old", "sslmode=disable"))).hasMessageContaining("requireAuth=md5");
+
+        connect(remote("old", "sslmode=disable&requireAuth=md5"));
+        connect(remote("postgres", "sslmode=disable"));
+        connect(settings("old", ""));
+    }
+
+    @Test
+    @SuppressWarnings("try")
+    void withoutSslrootcertTheRootFileCountsAndThenJavasTrustStore(@TempDir Path home) throws Exception {
+        KeyStore trusted = KeyStore.getInstance("JKS");
+        trusted.load(null, null);
+        try (InputStream ca = Files.newInputStream(directory.resolve("ca.pem"));
+                OutputStream file = Files.newOutputStream(home.resolve("trusted"))) {
+            trusted.setCertificateEntry(
+                    "ca", CertificateFactory.getInstance("X.509").generateCertificate(ca));
+            trusted.store(file, new char[0]);
+        }
+        try (AutoCloseable store = property("javax.net.ssl.trustStore", home.resolve("trusted"));
+                AutoCloseable user = property("user.home", home);
+                AutoCloseable certificate = () -> reload("good")) {
+            assertThatThrownBy(() -> connect(remote("postgres", ""))).hasMessageContaining("is for another host");
+            reload("remote");
+            connect(remote("token", ""));
+            connect(remote(
+                    "client",
+                    "sslcert=" + directory.resolve("client.crt") + "&sslkey=" + directory.resolve("client.pk8")));
+
+            Files.copy(
+                    directory.resolve("other.pem"),
+                    Files.createDirectory(home.resolve(".postgresql")).resolve("root.crt"));
+            assertThatThrownBy(() -> connect(remote("postgres", ""))).hasMessageContaining("is not trusted");
+            connect(remote("postgres", "sslrootcert=system"));
+            connect(remote("postgres", "sslrootcert=" + directory.resolve("ca.pem")));
+        }
+    }
+
+    @Test
+    @SuppressWarnings("try")
+    void aWrongPasswordInPgpassIsNamed(@TempDir Path home) throws Exception {
+        Map<String, String> settings = settings("old", "");
+        settings.remove(JdbcStoreConfig.PASSWORD);
+        assertThatThrownBy(() -> connect(settings)).hasMessageContaining("no password was given");
+
+        Path file = Files.writeString(home.resolve("pgpass"), "*:*:*:old:wrong\n");
+        try (AutoCloseable named = property("org.postgresql.pgpassfile", file)) {
+            assertThatThrownBy(() -> connect(settings)).hasMessageContaining("took the one in ~/.pgpass");
+        }
+    }
+
+    private static AutoCloseable property(String name, Path value) {
+        String before = System.setProperty(name, value.toString());
+        return () -> System.getProperties().compute(name, (unused, now) -> before);
     }
 }
