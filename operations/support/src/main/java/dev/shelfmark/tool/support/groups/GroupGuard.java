@@ -58,7 +58,10 @@ public final class GroupGuard {
      * @return the result of {@link #lookAgain}
      */
     public boolean giveUp(Collection<Loss> losses, Runnable change) {
-        requireNoSkips(losses);
+        // A group that stands before two losses can reach the second only if we move it past the first.
+        if (survey(losses).movable().stream().allMatch(Exposure::isCuredByMove)) {
+            requireNoSkips(losses);
+        }
         moveStoppedGroups(losses);
         requirePassed(losses);
         change.run();
@@ -223,6 +226,10 @@ public final class GroupGuard {
         if (!waiting.isEmpty()) {
             steps.add("Stop " + Formats.some(waiting) + " now, because a consumer that waits for a lost segment floods"
                     + " the leader's log");
+        }
+        Set<String> beforeTwo = names(survey, atRisk, exposure -> exposure.isMovable() && !exposure.isCuredByMove());
+        if (!beforeTwo.isEmpty() && canRead) {
+            steps.add("Run the command with --yes, which moves " + Formats.some(beforeTwo) + " past the first loss");
         }
         Set<String> behind =
                 names(survey, atRisk, exposure -> exposure.nextLoss().isPresent());

@@ -197,6 +197,12 @@ public interface Brokers extends Leaders, AutoCloseable {
     /** Returns whether the metadata topic exists. Works while its partitions have no leader. */
     boolean hasMetadataTopic();
 
+    /** Asks a partition's leader for an offset, as a consumer would. Needs Read on the topic. */
+    FetchProbe fetch(TopicIdPartition partition, long offset);
+
+    /** Returns the groups that consume from these brokers. */
+    Groups groups();
+
     /** Creates a reader of the metadata topic. */
     MetadataReader reader();
 

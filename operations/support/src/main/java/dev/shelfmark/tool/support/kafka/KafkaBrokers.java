@@ -399,6 +399,16 @@ public final class KafkaBrokers implements Brokers {
     }
 
     @Override
+    public FetchProbe fetch(TopicIdPartition partition, long offset) {
+        return FetchProbe.send(connection, kafka, partition, offset);
+    }
+
+    @Override
+    public Groups groups() {
+        return new KafkaGroups(kafka);
+    }
+
+    @Override
     public MetadataReader reader() {
         // A new consumer needs a few seconds, even if the deadline has passed.
         long nanos = Math.min(STALL.toNanos(), Math.max(kafka.nanosLeft(), SHORTEST_STALL.toNanos()));

@@ -32,6 +32,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -131,6 +132,11 @@ public final class MemoryBrokers implements Brokers {
     public final Set<Integer> outOfSync = ConcurrentHashMap.newKeySet();
 
     public final Map<TopicPartition, Map<Integer, Long>> replicaSizes = new HashMap<>();
+
+    /** What a leader answers to a fetch of an offset. Commands ask only for offsets that seem to be lost. */
+    public LongFunction<FetchProbe.Result> fetchResults = offset -> FetchProbe.Result.UNREADABLE;
+
+    public final MemoryGroups groups = new MemoryGroups();
 
     public int minInSync = 1;
     public boolean uncleanElection;
@@ -616,6 +622,16 @@ public final class MemoryBrokers implements Brokers {
     @Override
     public boolean hasMetadataTopic() {
         return described.isPresent() || size() > 0 || created;
+    }
+
+    @Override
+    public FetchProbe fetch(TopicIdPartition partition, long offset) {
+        return new FetchProbe(fetchResults.apply(offset), "the test says so");
+    }
+
+    @Override
+    public Groups groups() {
+        return groups;
     }
 
     @Override
