@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import org.apache.commons.io.input.NullInputStream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
@@ -43,7 +44,8 @@ final class DumpTest {
 
     private Shell.Result dump(String options) {
         orders.plugin.fetches.clear();
-        return orders.run(("dump --topic orders " + options).strip());
+        String brokers = options.contains("--bootstrap-server") ? "" : "--bootstrap-server none ";
+        return orders.run(("dump --topic orders " + brokers + options).strip());
     }
 
     private static List<Integer> offsets(Shell.Result result) {
@@ -83,14 +85,103 @@ final class DumpTest {
     }
 
     @Test
-    void endsAtATransactionThatIsOpenAtTheTieredEnd() throws IOException {
+    void anUndecidedTransactionHoldsBackOnlyItsOwnRecords() throws IOException {
         orders.transactional(7).commit(7).write(1).transactional(7).upload();
+        orders.write(1).transactional(8).commit(8).transactional(7).upload();
+
+        Shell.Result result = dump("").exits(1);
+
+        assertThat(offsets(result)).containsExactly(0, 2, 3, 5, 6, 7);
+        assertThat(result.err()).contains("producer 7 within offsets 4 to 9 of orders-0 are left out");
+        dump("--to-offset 3").exits(0);
+        dump("--from-offset 5 --to-offset 8").exits(0);
+        assertThat(offsets(dump("--isolation-level read_uncommitted").exits(0))).contains(4, 9);
+    }
+
+    @Test
+    void withoutBrokersTheOperatorHasToSaySo() throws IOException {
         orders.write(1).upload();
 
-        Shell.Result result = dump("").exits(0);
+        Shell.Result result = orders.run("dump --topic orders").exits(2);
 
-        assertThat(offsets(result)).containsExactly(0, 2, 3);
-        assertThat(result.err()).contains("offsets 4 to 6 of orders-0 are left out");
+        assertThat(result.out()).isEmpty();
+        assertThat(result.err()).contains("--bootstrap-server none");
+        assertThat(offsets(dump("--bootstrap-server none").exits(0))).containsExactly(0, 1);
+    }
+
+    @Test
+    void noConsumerGetsTheRecordsOfADeletedTopic() throws IOException {
+        orders.write(1).upload();
+
+        Shell.Result result = dump(BROKERS).exits(1);
+
+        assertThat(offsets(result)).containsExactly(0, 1);
+        assertThat(result.err()).contains("the brokers do not show this topic");
+    }
+
+    @Test
+    void leavesOutWhatAnUncleanElectionHasCutFromTheLeadersLog() throws IOException {
+        orders.write(2).upload();
+        orders.write(2).upload();
+        leaderReports(0, 0);
+        orders.shell.brokers.epochEnds.put(0, 2L);
+
+        assertThat(offsets(dump(BROKERS).exits(0))).containsExactly(0, 1);
+    }
+
+    @Test
+    void leavesOutAnEpochThatTheLeaderNeverHad() throws IOException {
+        orders.write(3).upload();
+        orders.elect(2, 2).write(1).upload();
+        leaderReports(0, 0);
+
+        orders.shell.brokers.epochEnds.put(0, 2L);
+        assertThat(offsets(dump(BROKERS).exits(0))).containsExactly(0, 1, 2, 3);
+
+        // The first leader has come back. Kafka answers for a missing epoch with the end of the one before.
+        orders.shell.brokers.epochEnds.putAll(Map.of(0, 6L, 1, 6L));
+        assertThat(offsets(dump(BROKERS).exits(0))).containsExactly(0, 1, 2, 3, 4, 5);
+    }
+
+    @Test
+    void printsTheRecordsWhoseEpochsALateLeaderLacks() throws IOException {
+        orders.elect(0, 0).write(2).upload();
+        leaderReports(0, 4);
+        orders.shell.logStart("orders", 0, 0, -1);
+
+        assertThat(offsets(dump(BROKERS).exits(0))).containsExactly(0, 1, 2, 3);
+    }
+
+    @Test
+    void aPartitionWhoseEpochsTheLeaderDoesNotConfirmIsLeftOut() throws IOException {
+        orders.write(1).upload();
+        leaderReports(0, 2);
+        orders.shell.brokers.onEpochEnds = () -> orders.shell.brokers.hang(new TopicPartition("orders", 0));
+
+        Shell.Result result = dump(BROKERS).exits(1);
+
+        assertThat(offsets(result)).isEmpty();
+        assertThat(result.err()).contains("left out orders-0, because its leader has not confirmed");
+    }
+
+    @Test
+    void reportsAPartitionThatTheCatalogueDoesNotList() throws IOException {
+        orders.write(1).upload();
+        leaderReports(0, 2);
+        orders.shell.localStart(orders.rows.key().topicId(), "orders", 1, 10);
+
+        assertThat(dump(BROKERS).exits(1).err()).contains("no segment holds offsets 0 to 9 of orders-1");
+        dump(BROKERS + " --partition 0").exits(0);
+    }
+
+    @Test
+    void refusesAnEndlessIndexAtOnce() throws IOException {
+        orders.transactional(7).abort(7).upload();
+        orders.plugin.fault =
+                (fetch, content) -> fetch.endsWith("TRANSACTION") ? new NullInputStream(Long.MAX_VALUE) : content;
+
+        assertThat(dump("").exits(6).err()).contains("TRANSACTION index is larger than the limit of");
+        assertThat(orders.plugin.fetches).containsOnlyOnce("0.TRANSACTION");
     }
 
     @Test
@@ -174,13 +265,16 @@ final class DumpTest {
     }
 
     @Test
-    void aGapThatTheLeaderDoesNotConfirmIsOnlyNoted() throws IOException {
+    void aGapThatTheLeaderCannotRuleOutFailsTheDump() throws IOException {
         uploadDeleted();
         orders.write(1).upload();
         leaderReports(0, 4);
-        afterTheFirstLogStart(() -> orders.shell.brokers.hang(new TopicPartition("orders", 0)));
+        orders.plugin.fault = (fetch, content) -> {
+            orders.shell.brokers.hang(new TopicPartition("orders", 0));
+            return content;
+        };
 
-        assertThat(dump(BROKERS).exits(0).err()).contains("cannot tell whether segments are missing", "orders-0");
+        assertThat(dump(BROKERS).exits(1).err()).contains("cannot tell whether segments are missing", "orders-0");
     }
 
     /** Changes something between the leader's first and second answer about its log start. */
@@ -291,8 +385,7 @@ final class DumpTest {
         orders.shell.topic(orders.rows.key().topicId(), "orders", -1);
         orders.shell.logStart("orders", 0, 3, 0);
         orders.shell.brokers.unanswered.put(new TopicPartition("orders", 0), OffsetKind.END);
-        assertThat(offsets(dump("--bootstrap-server broker:9092").exits(0))).containsExactly(3, 4, 5);
-
+        assertThat(offsets(dump(BROKERS).exits(0))).containsExactly(3, 4, 5);
         orders.shell.brokers.hang(new TopicPartition("orders", 0));
         Shell.Result result = dump("--bootstrap-server broker:9092").exits(1);
 
@@ -344,7 +437,7 @@ final class DumpTest {
         assertThat(result.err()).contains("rows may be missing", "orders-1", "shelfmark repair");
         assertThat(dump("--partition 0").exits(0).err().lines())
                 .satisfiesExactly(
-                        line -> assertThat(line).contains("the log start offset is unknown"),
+                        line -> assertThat(line).contains("delete-records"),
                         line -> assertThat(line).isEqualTo("printed 2 records"));
         assertThat(orders.shell.runConfigured("segments").exits(1).err()).contains("rows may be missing");
     }

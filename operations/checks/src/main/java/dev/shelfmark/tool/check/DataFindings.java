@@ -36,7 +36,7 @@ final class DataFindings {
             case DAMAGED_INDEX -> FindingCause.DAMAGED_INDEX;
             case NOT_FOUND -> FindingCause.SEGMENT_NOT_FOUND;
             case NOT_DECRYPTED -> FindingCause.SEGMENT_NOT_DECRYPTED;
-            case ARCHIVED, NOT_READ -> FindingCause.NOT_EXAMINED;
+            case ARCHIVED, TOO_LARGE, NOT_READ -> FindingCause.NOT_EXAMINED;
         };
         Finding.Place place =
                 Finding.Place.of(problem.partition().key(), problem.partition().topicName());

@@ -1,17 +1,12 @@
 package dev.shelfmark.tool.dump;
 
-import com.google.common.collect.Iterables;
-import com.google.common.collect.Maps;
 import com.google.common.math.LongMath;
-import dev.shelfmark.audit.internal.Values;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.storage.reader.OffsetRange;
 import dev.shelfmark.tool.storage.reader.PluginOptions;
-import dev.shelfmark.tool.storage.reader.ReconstructedLog;
 import dev.shelfmark.tool.storage.reader.RecordSelection;
 import dev.shelfmark.tool.storage.reader.RemoteStorage;
-import dev.shelfmark.tool.storage.reader.TieredLogReader;
 import dev.shelfmark.tool.storage.reader.TopicRows;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -19,12 +14,9 @@ import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.listing.CatalogueReader;
 import dev.shelfmark.tool.support.listing.InspectCommand;
-import dev.shelfmark.tool.support.listing.TopicPresence;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import org.apache.kafka.common.IsolationLevel;
-import org.apache.kafka.common.record.internal.Record;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -39,6 +31,8 @@ import picocli.CommandLine.Option;
                     + " Records that have not been tiered yet are not included.",
             "If no store is configured, the command finds the segments in __remote_log_metadata. It"
                     + " then needs the brokers, but no database.",
+            "The exit code is 0 only if the output is exactly what a consumer would get of these records. The brokers"
+                    + " know which records were deleted, so the command needs --bootstrap-server, or else --bootstrap-server none.",
             "This command is read-only. It needs the storage plugin's credentials and keys and, with"
                     + " a store, the auditor's privileges. Note that Kafka's ACLs do not apply to these reads."
                     + " See docs/guides/reading.md."
@@ -47,6 +41,7 @@ import picocli.CommandLine.Option;
             "",
             "Example: as Kafka's user, with the broker's login and storage plugin",
             "  sudo -u kafka shelfmark dump --config /etc/kafka/server.properties \\",
+            "      --bootstrap-server broker:9092 \\",
             "      --topic orders --partition 7 --from-offset 84213 --to-offset 84300"
         })
 public final class DumpCommand extends InspectCommand {
@@ -86,28 +81,32 @@ public final class DumpCommand extends InspectCommand {
     @Override
     protected void run(CatalogueReader catalogue) {
         RecordSelection selection = selection();
+        Brokers brokers = brokers();
+        if (brokers == null && !brokerOptions().isNone()) {
+            throw CommandException.usage(
+                    "only the topic's brokers know which records were deleted, so name them with --bootstrap-server HOST:PORT. To print every record that the segments hold, give --bootstrap-server none");
+        }
         List<ListedPartition> partitions = partitionsOfOneTopic(catalogue);
         RecordPrinter printer = new RecordPrinter(out(), encoding);
-        Brokers cluster = brokers();
-        try {
-            TopicPresence presence = TopicPresence.ask(
-                    cluster, partitions.stream().map(Values::partition).toList());
-            if (cluster != null && presence.isPresent(Values.partition(partitions.get(0)))) {
-                Map<ListedPartition, Long> logStarts = logStarts(presence, partitions);
-                GapsAtEnds ends = new GapsAtEnds(cluster, logStarts.keySet(), err()::note);
-                print(catalogue, logStarts, ends, selection, printer);
+        try (RemoteStorage storage = plugin.open()) {
+            TopicDump dump = new TopicDump(catalogue.listing(), storage, selection, printer, context(), this::warn);
+            if (brokers == null) {
+                err().note(
+                                "without the brokers, the output may include records that were removed with delete-records, or lost in an unclean election");
+                dump.printAllSegments(partitions);
             } else {
-                err().note("the log start offset is unknown, so the output may include records that were"
-                        + " removed with delete-records; "
-                        + (cluster == null
-                                ? "add --bootstrap-server to exclude them"
-                                : "the brokers do not show this topic"));
-                print(catalogue, Maps.toMap(partitions, all -> 0L), null, selection, printer);
+                dump.printAsConsumer(partitions, filter(), brokers);
             }
         } finally {
             out().flush();
         }
         err().println("printed " + Formats.count(printer.printed(), "record"));
+    }
+
+    private void warn(String difference) {
+        out().flush();
+        err().warning(difference);
+        exitWith(ExitCode.REFUSED.code());
     }
 
     /** Includes the topic's partitions without a live segment, because they may have lost all of their segments. */
@@ -124,32 +123,6 @@ public final class DumpCommand extends InspectCommand {
                 .toList();
     }
 
-    /**
-     * Prints each partition from its log start offset on.
-     *
-     * @param ends null if no leader can say where the logs should begin and end
-     */
-    private void print(
-            CatalogueReader catalogue,
-            Map<ListedPartition, Long> logStarts,
-            @Nullable GapsAtEnds ends,
-            RecordSelection selection,
-            RecordPrinter printer) {
-        try (RemoteStorage storage = plugin.open()) {
-            logStarts.forEach((partition, logStart) -> {
-                ReconstructedLog log = new ReconstructedLog(TopicRows.live(catalogue.listing(), partition), logStart);
-                try (TieredLogReader reader =
-                        new TieredLogReader(storage, partition, log.slices(), selection, context()::requireRunning)) {
-                    for (Record record = reader.next(); record != null; record = reader.next()) {
-                        printer.print(partition, record);
-                    }
-                    out().flush();
-                    printOmissions(partition, reader, ends == null ? List.of() : ends.of(partition, logStart, reader));
-                }
-            });
-        }
-    }
-
     private RecordSelection selection() {
         if (filter().topic() == null) {
             throw CommandException.usage("--topic is missing: give the name or the id of one topic");
@@ -163,39 +136,6 @@ public final class DumpCommand extends InspectCommand {
                 toTime == null ? Long.MAX_VALUE : toTime.toEpochMilli(),
                 isolation == IsolationLevel.READ_UNCOMMITTED
                         ? RecordSelection.Isolation.UNCOMMITTED
-                        : RecordSelection.Isolation.COMMITTED_UNTIL_OPEN);
-    }
-
-    /**
-     * Returns the partitions to print, each with the offset at which it begins. A partition whose leader does not tell
-     * that offset is left out, because an operator who names the brokers expects to see no deleted records.
-     */
-    private Map<ListedPartition, Long> logStarts(TopicPresence presence, List<ListedPartition> partitions) {
-        presence.whyStartsAreUnknown().forEach(this::warnOfUnknownStart);
-        return Maps.filterValues(
-                Maps.toMap(partitions, partition -> presence.logStart(Values.partition(partition))),
-                start -> start >= 0);
-    }
-
-    private void warnOfUnknownStart(String why) {
-        String wayOut = target().copy().isPresent()
-                ? ""
-                : ". With --bootstrap-server none, the command prints all tiered records, including any that were"
-                        + " removed with delete-records";
-        err().warning("left out " + why + wayOut);
-        exitWith(ExitCode.REFUSED.code());
-    }
-
-    private void printOmissions(ListedPartition partition, TieredLogReader reader, List<OffsetRange> gapsAtEnds) {
-        String name = partition.topicName() + "-" + partition.key().partition();
-        for (OffsetRange offsets : reader.undecided()) {
-            err().note("offsets " + offsets + " of " + name
-                    + " are left out, because a transaction in that range does not end in the remote storage."
-                    + " Use --isolation-level read_uncommitted to print them");
-        }
-        for (OffsetRange offsets : Iterables.concat(reader.gaps(), gapsAtEnds)) {
-            err().warning("no segment holds offsets " + offsets + " of " + name + "; run 'shelfmark check'");
-            exitWith(ExitCode.REFUSED.code());
-        }
+                        : RecordSelection.Isolation.ALL_COMMITTED);
     }
 }

@@ -1,15 +1,12 @@
 package dev.shelfmark.tool.dump;
 
-import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.storage.reader.OffsetRange;
 import dev.shelfmark.tool.storage.reader.TieredLogReader;
-import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.TolerantLeaders;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -21,14 +18,13 @@ final class GapsAtEnds {
 
     private final TolerantLeaders leaders;
     private final Map<TopicPartition, Long> localStarts;
-    private final Consumer<String> notes;
+    private final Consumer<String> doubts;
 
     /** Must be called before the rows of these partitions are read. */
-    GapsAtEnds(Brokers brokers, Set<ListedPartition> partitions, Consumer<String> notes) {
-        this.leaders = new TolerantLeaders(brokers);
-        this.localStarts =
-                leaders.localStarts(partitions.stream().map(GapsAtEnds::nameOf).collect(Collectors.toSet()));
-        this.notes = notes;
+    GapsAtEnds(TolerantLeaders leaders, Set<TopicPartition> partitions, Consumer<String> doubts) {
+        this.leaders = leaders;
+        this.localStarts = leaders.localStarts(partitions);
+        this.doubts = doubts;
     }
 
     /**
@@ -37,21 +33,17 @@ final class GapsAtEnds {
      * @param earlierLogStart the log start offset from before the rows were read
      * @param reader has returned its last record
      */
-    List<OffsetRange> of(ListedPartition partition, long earlierLogStart, TieredLogReader reader) {
-        TopicPartition name = nameOf(partition);
+    List<OffsetRange> of(TopicPartition name, long earlierLogStart, TieredLogReader reader) {
+
         long localStart = localStarts.getOrDefault(name, -1L);
         long logStart = reader.gapsAtEnds(earlierLogStart, localStart).isEmpty()
                 ? earlierLogStart
                 : leaders.logStarts(Set.of(name)).getOrDefault(name, -1L);
         if (logStart < 0 || localStart < 0) {
-            notes.accept("cannot tell whether segments are missing at either end of " + name
+            doubts.accept("cannot tell whether segments are missing at either end of " + name
                     + ", because its leader has not reported its offsets");
             return List.of();
         }
         return reader.gapsAtEnds(logStart, localStart);
-    }
-
-    private static TopicPartition nameOf(ListedPartition partition) {
-        return new TopicPartition(partition.topicName(), partition.key().partition());
     }
 }

@@ -237,7 +237,9 @@ final class ArchiveBrokerTest {
 
     private Result dump(Map<String, String> environment, String topic) throws IOException {
         Path broker = cluster.directory().resolve("broker-1/server.properties");
-        return run(environment, "dump --topic " + topic + " --to-offset 9 --broker-config " + broker + store());
+        return run(
+                environment,
+                "dump --topic " + topic + " --to-offset 9 --broker-config " + broker + store() + brokers());
     }
 
     private static String store() {

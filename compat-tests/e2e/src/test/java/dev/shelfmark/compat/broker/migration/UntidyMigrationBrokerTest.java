@@ -326,7 +326,7 @@ final class UntidyMigrationBrokerTest {
                     .exits(0);
 
             Path broker = cluster.directory().resolve("broker-1/server.properties");
-            String dump = "dump --topic forgotten --partition 0 --broker-config " + broker;
+            String dump = "dump --topic forgotten --partition 0 --bootstrap-server none --broker-config " + broker;
             // The command warns that this catalogue is recovering, and so exits with 1.
             assertThat(run(dump + " --to-offset " + (forgottenRecords - 1), "scratch")
                             .exits(1)

@@ -27,7 +27,7 @@ final class Attempts {
             try {
                 return read.run();
             } catch (SegmentFault fault) {
-                if (previous != null && confirms(previous, fault)) {
+                if (fault.kind() == SegmentFault.Kind.TOO_LARGE || (previous != null && confirms(previous, fault))) {
                     throw fault;
                 }
                 if (attempt == MOST) {
@@ -49,7 +49,7 @@ final class Attempts {
                 && switch (second.kind()) {
                     // We write these messages ourselves, and they say where the damage is, so they can be compared.
                     case DAMAGED_RECORDS, DAMAGED_INDEX -> Objects.equals(first.getMessage(), second.getMessage());
-                    case NOT_FOUND, NOT_DECRYPTED, ARCHIVED -> true;
+                    case NOT_FOUND, NOT_DECRYPTED, ARCHIVED, TOO_LARGE -> true;
                     case NOT_READ -> false;
                 };
     }

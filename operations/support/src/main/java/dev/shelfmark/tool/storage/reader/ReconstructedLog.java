@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
@@ -47,10 +48,19 @@ public final class ReconstructedLog {
      * @param logStart records below this offset are known to be deleted
      */
     public ReconstructedLog(Collection<SegmentRecord> rows, long logStart) {
+        this(rows, logStart, Map.of());
+    }
+
+    /**
+     * Reconstructs the log without the records that its leader does not have.
+     *
+     * @param epochEnds for some leader epochs, the offset after their last record in the leader's log
+     */
+    ReconstructedLog(Collection<SegmentRecord> rows, long logStart, Map<Integer, Long> epochEnds) {
         this.logStart = logStart;
         rows.stream()
                 .filter(row -> row.state() == SegmentState.COPY_SEGMENT_FINISHED)
-                .forEach(this::addRuns);
+                .forEach(row -> addRuns(row, epochEnds));
         runs.values().forEach(ofEpoch -> ofEpoch.sort(Comparator.comparingLong(Run::start)));
         Optional<Run> first = Optional.ofNullable(runs.lastEntry())
                 .map(newest -> newest.getValue().get(0));
@@ -62,13 +72,14 @@ public final class ReconstructedLog {
         collectSegments();
     }
 
-    private void addRuns(SegmentRecord segment) {
+    private void addRuns(SegmentRecord segment, Map<Integer, Long> epochEnds) {
         int previous = -1;
         for (EpochRange range : segment.epochRanges()) {
-            if (range.end() >= logStart) {
-                long start = Math.max(logStart, range.start());
+            long start = Math.max(logStart, range.start());
+            long epochEnd = epochEnds.getOrDefault(range.epoch(), Long.MAX_VALUE);
+            if (range.end() >= logStart && start < epochEnd) {
                 runs.computeIfAbsent(range.epoch(), epoch -> new ArrayList<>())
-                        .add(new Run(range.epoch(), start, range.end() + 1, previous, segment));
+                        .add(new Run(range.epoch(), start, Math.min(range.end() + 1, epochEnd), previous, segment));
                 previous = range.epoch();
             }
         }

@@ -12,8 +12,6 @@ public record RecordSelection(OffsetRange offsets, long sinceMs, long untilMs, I
     public enum Isolation {
         /** All records are read. */
         UNCOMMITTED,
-        /** As for a {@code read_committed} consumer: reading stops at the first open transaction. */
-        COMMITTED_UNTIL_OPEN,
         /** An open transaction counts as aborted, and the records after it are read. */
         ALL_COMMITTED
     }

@@ -38,6 +38,13 @@ public final class RemoteStorage implements AutoCloseable {
      */
     private static final int LARGEST_BLOCK_BYTES = 4 << 20;
 
+    /**
+     * An index is read whole, up to 32 MiB or a sixteenth of the heap, whichever is more. Kafka limits its offset and time
+     * indexes to 10 MiB by default, and only hundreds of thousands of producers or aborts make the others that large.
+     */
+    private static final int LARGEST_INDEX_BYTES =
+            (int) Math.max(32 << 20, Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 16));
+
     private final StoragePlugin plugin;
     private final Duration timeout;
     private final RateLimiter bytesPerSecond;
@@ -80,10 +87,15 @@ public final class RemoteStorage implements AutoCloseable {
     byte[] fetchIndex(RemoteLogSegmentMetadata segment, IndexType type) throws SegmentFault {
         byte[] index = call(() -> {
             try (InputStream in = plugin.manager().fetchIndex(segment, type)) {
-                return in.readAllBytes();
+                return in.readNBytes(LARGEST_INDEX_BYTES + 1);
             }
         });
         pace(index.length);
+        if (index.length > LARGEST_INDEX_BYTES) {
+            throw new SegmentFault(
+                    SegmentFault.Kind.TOO_LARGE,
+                    "its " + type + " index is larger than the limit of " + Formats.bytes(LARGEST_INDEX_BYTES));
+        }
         return index;
     }
 

@@ -22,6 +22,8 @@ public final class SegmentFault extends Exception {
         NOT_DECRYPTED,
         /** An object must first be restored from archive storage. */
         ARCHIVED,
+        /** An index exceeds what the command reads into memory. */
+        TOO_LARGE,
         /** Anything else, such as a timeout or a denied request. It says nothing about the segment. */
         NOT_READ
     }
@@ -90,6 +92,8 @@ public final class SegmentFault extends Exception {
                 " was not found: %s; check whether retention has deleted it, and the plugin's bucket and prefix";
             case NOT_DECRYPTED -> " cannot be decrypted: %s; check the plugin's encryption keys";
             case ARCHIVED -> " is archived: %s; restore its objects first";
+            case TOO_LARGE ->
+                " cannot be read: %s; if the index is really that large, give Java a heap of 16 times its size";
             case NOT_READ ->
                 " could not be read: %s; check the connection to the storage, the permissions and the plugin's keys";
         };

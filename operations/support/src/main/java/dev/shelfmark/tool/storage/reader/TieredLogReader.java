@@ -33,7 +33,6 @@ public final class TieredLogReader implements AutoCloseable {
     private final TransactionOutcomes transactions;
 
     private final List<OffsetRange> gaps = new ArrayList<>();
-    private final List<OffsetRange> undecided = new ArrayList<>();
 
     /** For each producer id, the range of records that were skipped because their transaction is still open. */
     private final Map<Long, OffsetRange> open = new LinkedHashMap<>();
@@ -135,14 +134,6 @@ public final class TieredLogReader implements AutoCloseable {
                 .toList();
     }
 
-    /**
-     * Returns the offsets that have been skipped so far because a transaction's outcome is not in the remote storage.
-     * Each range extends from that transaction to the next gap, or to the end of the tiered log.
-     */
-    public List<OffsetRange> undecided() {
-        return undecided;
-    }
-
     /** Returns the offset ranges of the open transactions that were treated as aborted so far, by producer id. */
     public Map<Long, OffsetRange> openTransactions() {
         return open;
@@ -234,14 +225,10 @@ public final class TieredLogReader implements AutoCloseable {
     }
 
     private void passOpenTransaction(RecordBatch batch) {
-        if (selection.isolation() == RecordSelection.Isolation.COMMITTED_UNTIL_OPEN) {
-            skipToNextGap(batch.baseOffset());
-        } else {
-            open.merge(
-                    batch.producerId(),
-                    new OffsetRange(batch.baseOffset(), batch.nextOffset()),
-                    (first, next) -> new OffsetRange(first.start(), next.end()));
-        }
+        open.merge(
+                batch.producerId(),
+                new OffsetRange(batch.baseOffset(), batch.nextOffset()),
+                (first, next) -> new OffsetRange(first.start(), next.end()));
     }
 
     /**
@@ -256,19 +243,6 @@ public final class TieredLogReader implements AutoCloseable {
                     "its TRANSACTION index lacks the abort at offset " + marker.lastOffset()
                             + ", so aborted records were treated as committed");
         }
-    }
-
-    /**
-     * Skips to the next gap, after which reading resumes, because a {@code read_committed} consumer would not read past
-     * an open transaction.
-     */
-    private void skipToNextGap(long from) {
-        closeSegment();
-        while (slice + 1 < slices.size()
-                && slices.get(slice + 1).offsets().start() == offsets().end()) {
-            slice++;
-        }
-        new OffsetRange(from, offsets().end()).intersection(selection.offsets()).ifPresent(undecided::add);
     }
 
     private OffsetRange offsets() {

@@ -311,7 +311,7 @@ public final class KafkaBrokers implements Brokers {
         try (KafkaConsumer<byte[], byte[]> consumer = connection.consumer(Map.of())) {
             consumer.assign(expected.keySet());
             // Without the partitions' metadata, which this call loads, the consumer would skip the validation.
-            consumer.endOffsets(expected.keySet());
+            consumer.beginningOffsets(expected.keySet());
             expected.forEach(consumer::seek);
             for (TopicPartition partition : expected.keySet()) {
                 awaitValidation(consumer, partition, expected.size(), ends);

@@ -510,7 +510,7 @@ public final class MemoryBrokers implements Brokers {
     @Override
     public Map<TopicPartition, Long> earlierEpochEnds(Map<TopicPartition, OffsetAndMetadata> expected) {
         onEpochEnds.run();
-        requireAnswers(expected.keySet(), OffsetKind.END);
+        requireAnswers(expected.keySet(), OffsetKind.START);
         if (!expected.keySet().stream()
                 .allMatch(partition ->
                         topics.values().stream().anyMatch(topic -> topic.name().equals(partition.topic())))) {

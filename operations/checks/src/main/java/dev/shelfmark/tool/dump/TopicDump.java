@@ -1,0 +1,136 @@
+package dev.shelfmark.tool.dump;
+
+import com.google.common.collect.Iterables;
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.store.PartitionDeletion;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.ListedPartition;
+import dev.shelfmark.tool.storage.reader.LeadersLog;
+import dev.shelfmark.tool.storage.reader.OffsetRange;
+import dev.shelfmark.tool.storage.reader.ReconstructedLog;
+import dev.shelfmark.tool.storage.reader.RecordSelection;
+import dev.shelfmark.tool.storage.reader.RemoteStorage;
+import dev.shelfmark.tool.storage.reader.TieredLogReader;
+import dev.shelfmark.tool.storage.reader.TopicRows;
+import dev.shelfmark.tool.support.cli.PartitionFilter;
+import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.TolerantLeaders;
+import dev.shelfmark.tool.support.kafka.TopicStatus;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.record.internal.Record;
+
+/**
+ * Prints the selected tiered records of one topic, partition by partition.
+ *
+ * @param differences receives each reason why the output may differ from what a consumer gets
+ */
+record TopicDump(
+        CatalogueListing listing,
+        RemoteStorage storage,
+        RecordSelection selection,
+        RecordPrinter printer,
+        ToolContext context,
+        Consumer<String> differences) {
+    private static final String WITHOUT_BROKERS =
+            ". With a catalogue, --bootstrap-server none prints all tiered records, including any that were removed with delete-records";
+
+    /** Prints whatever the rows say is in the log. */
+    void printAllSegments(List<ListedPartition> partitions) {
+        for (ListedPartition partition : partitions) {
+            print(partition, new ReconstructedLog(TopicRows.live(listing, partition), 0), reader -> List.of());
+        }
+    }
+
+    /**
+     * Prints what the leaders serve. A partition whose leader does not answer is left out, because an operator who names the
+     * brokers expects to see no deleted records.
+     */
+    void printAsConsumer(List<ListedPartition> listed, PartitionFilter filter, Brokers brokers) {
+        ListedPartition any = listed.get(0);
+        Uuid topicId = KafkaMapping.uuid(any.key().topicId());
+        TopicStatus status = Objects.requireNonNull(
+                brokers.topicStatuses(Map.of(topicId, any.topicName())).get(topicId));
+        if (status.presence() != TopicStatus.Presence.PRESENT) {
+            differences.accept("the brokers do not show this topic, so a consumer would get none of its records"
+                    + WITHOUT_BROKERS);
+            printAllSegments(listed);
+            return;
+        }
+        Map<TopicPartition, ListedPartition> partitions =
+                withUnlisted(listed, status.leaders().keySet(), filter);
+        TolerantLeaders leaders = new TolerantLeaders(brokers);
+        Map<TopicPartition, Long> logStarts = leaders.logStarts(partitions.keySet());
+        leaders.explain(all -> true).forEach(why -> differences.accept("left out " + why + WITHOUT_BROKERS));
+        partitions.keySet().removeAll(leaders.unanswered());
+        GapsAtEnds ends = new GapsAtEnds(leaders, partitions.keySet(), differences);
+        partitions.forEach((name, partition) -> {
+            long logStart = Objects.requireNonNull(logStarts.get(name));
+            leadersLog(brokers, name, TopicRows.live(listing, partition), logStart)
+                    .ifPresent(log -> print(partition, log, reader -> ends.of(name, logStart, reader)));
+        });
+    }
+
+    /** Adds the partitions of which the catalogue has no trace, because they may have lost all of their rows. */
+    private static Map<TopicPartition, ListedPartition> withUnlisted(
+            List<ListedPartition> listed, Set<Integer> numbers, PartitionFilter filter) {
+        String topic = listed.get(0).topicName();
+        PartitionKey any = listed.get(0).key();
+        Map<TopicPartition, ListedPartition> all = new TreeMap<>(Comparator.comparingInt(TopicPartition::partition));
+        for (int number : numbers) {
+            PartitionKey key = new PartitionKey(any.clusterId(), any.topicId(), number);
+            if (filter.selects(key, topic)) {
+                all.put(
+                        new TopicPartition(topic, number),
+                        new ListedPartition(key, topic, 0, 0, PartitionDeletion.NONE));
+            }
+        }
+        listed.forEach(
+                partition -> all.put(new TopicPartition(topic, partition.key().partition()), partition));
+        return all;
+    }
+
+    private Optional<ReconstructedLog> leadersLog(
+            Brokers brokers, TopicPartition name, List<SegmentRecord> rows, long logStart) {
+        try {
+            return Optional.of(new LeadersLog(brokers, name).of(rows, logStart));
+        } catch (CommandException e) {
+            differences.accept(
+                    "left out " + name + ", because its leader has not confirmed the segments' leader epochs: "
+                            + e.getMessage() + WITHOUT_BROKERS);
+            return Optional.empty();
+        }
+    }
+
+    private void print(
+            ListedPartition partition, ReconstructedLog log, Function<TieredLogReader, List<OffsetRange>> gapsAtEnds) {
+        String name = partition.topicName() + "-" + partition.key().partition();
+        try (TieredLogReader reader =
+                new TieredLogReader(storage, partition, log.slices(), selection, context::requireRunning)) {
+            for (Record record = reader.next(); record != null; record = reader.next()) {
+                printer.print(partition, record);
+            }
+            reader.openTransactions()
+                    .forEach(
+                            (producer, offsets) -> differences.accept(
+                                    "the records of producer " + producer + " within offsets " + offsets + " of " + name
+                                            + " are left out, because their transaction does not end in the remote storage. Run the command again once its end is tiered, or add --isolation-level read_uncommitted to print them"));
+            for (OffsetRange offsets : Iterables.concat(reader.gaps(), gapsAtEnds.apply(reader))) {
+                differences.accept("no segment holds offsets " + offsets + " of " + name + "; run 'shelfmark check'");
+            }
+        }
+    }
+}
