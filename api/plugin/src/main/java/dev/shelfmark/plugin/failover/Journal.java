@@ -97,14 +97,21 @@ final class Journal {
 
     /**
      * Binds the journal to a catalogue. The first call reads the file. The watermarks and entries of another catalogue
-     * are dropped.
+     * are dropped. Only the polling thread calls it.
      *
      * @throws IOException if the file cannot be read, or is another broker's
      */
-    synchronized void open(String id) throws IOException {
-        if (catalogueId == null) {
-            file.read().ifPresent(this::restore);
-        }
+    void open(String id) throws IOException {
+        // The read holds no lock, because its disk may hang, and Kafka's threads need the lock to stop a partition.
+        bind(id, isOpen() ? Optional.empty() : file.read());
+    }
+
+    private synchronized boolean isOpen() {
+        return catalogueId != null;
+    }
+
+    private synchronized void bind(String id, Optional<JournalFile.Content> saved) {
+        saved.ifPresent(this::restore);
         if (!id.equals(catalogueId)) {
             partitions.values().forEach(this::leaveCatalogue);
         }

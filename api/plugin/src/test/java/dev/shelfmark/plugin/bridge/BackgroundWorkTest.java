@@ -34,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.management.JMException;
@@ -67,14 +68,19 @@ class BackgroundWorkTest {
                 @Override
                 public StateDirectory stateDirectory(Path path, Path logDirectory) {
                     return new HangingDirectory(
-                            PluginEnvironment.SYSTEM.stateDirectory(path, logDirectory), () -> diskAnswers);
+                            PluginEnvironment.SYSTEM.stateDirectory(path, logDirectory),
+                            () -> diskAnswers,
+                            name -> beforeRead.accept(name));
                 }
             });
 
     private volatile CompletableFuture<Boolean> diskAnswers = CompletableFuture.completedFuture(true);
 
-    /** A directory whose writes wait until the disk answers. */
-    private record HangingDirectory(StateDirectory disk, Supplier<CompletableFuture<Boolean>> answers)
+    private volatile Consumer<String> beforeRead = name -> {};
+
+    /** A directory whose writes wait until the disk answers, and whose reads a test can hold up. */
+    private record HangingDirectory(
+            StateDirectory disk, Supplier<CompletableFuture<Boolean>> answers, Consumer<String> beforeRead)
             implements StateDirectory {
         @Override
         public Path path() {
@@ -83,6 +89,7 @@ class BackgroundWorkTest {
 
         @Override
         public Optional<List<String>> read(String name) throws IOException {
+            beforeRead.accept(name);
             return disk.read(name);
         }
 
@@ -145,6 +152,50 @@ class BackgroundWorkTest {
                 new FutureTask<>(() -> broker.listRemoteLogSegments(partition).hasNext());
         new Thread(list, "kafka-rlm-expiration-thread-pool-0").start();
         assertThat(list).succeedsWithin(SOON).isEqualTo(true);
+    }
+
+    /** Kafka stops partitions on its metadata thread, which must go on, as must the metrics and the shutdown. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aJournalThatHangsAtTheStartPausesOnlyTieredStorage(boolean recovers, @TempDir Path state) {
+        CompletableFuture<Boolean> isReading = new CompletableFuture<>();
+        CompletableFuture<Boolean> journalAnswers = new CompletableFuture<>();
+        beforeRead = name -> {
+            if (name.equals("shelfmark-journal")) {
+                isReading.complete(true);
+                journalAnswers.join();
+            }
+        };
+        try {
+            start("broker.id", "7272", "state.directory", state.toString());
+            assertThat(isReading).succeedsWithin(SOON);
+
+            assertEnds(() -> {
+                broker.onPartitionLeadershipChanges(Set.of(partition), Set.of());
+                broker.onStopPartitions(Set.of(partition));
+                assertThat(broker.isReady(partition)).isFalse();
+            });
+            assertEnds(() -> Awaitility.await()
+                    .atMost(SOON)
+                    .ignoreExceptions()
+                    .until(() -> ManagementFactory.getPlatformMBeanServer()
+                                    .getAttribute(
+                                            new ObjectName("dev.shelfmark:type=catalogue,broker=7272"),
+                                            "journal-entries")
+                            != null));
+            if (recovers) {
+                journalAnswers.complete(true);
+                awaitReady();
+            }
+            assertEnds(broker::close);
+        } finally {
+            journalAnswers.complete(true);
+        }
+    }
+
+    private static void assertEnds(Runnable call) {
+        assertThat(CompletableFuture.runAsync(call, task -> new Thread(task).start()))
+                .succeedsWithin(SOON.multipliedBy(2));
     }
 
     /** Such as the first use of a class of a damaged jar, or an OutOfMemoryError. */
