@@ -87,7 +87,7 @@ record JournalLine(Kind kind, long timeMs, String text) {
 
     /** Parses a line of the file. Returns empty if the line is torn or damaged. */
     static Optional<JournalLine> parse(String text) {
-        if (text.length() <= CHECKSUM_LENGTH || !text.startsWith(checksum(text.substring(CHECKSUM_LENGTH + 1)))) {
+        if (text.length() <= CHECKSUM_LENGTH || !text.startsWith(checksum(text.substring(CHECKSUM_LENGTH + 1)) + " ")) {
             return Optional.empty();
         }
         String[] words = commonWords(text);
