@@ -38,6 +38,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -131,7 +132,8 @@ public final class Shelfmark extends RootCommand {
                 .map(ServiceLoader.Provider::get)
                 .toList();
         StopSignal stop = new StopSignal(Duration.ofSeconds(30));
-        PrintWriter out = new PrintWriter(System.out, true, Charset.defaultCharset());
+        // Results are for programs too, so they must not depend on the locale.
+        PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
         PrintWriter err = new PrintWriter(System.err, true, Charset.defaultCharset());
         // The launcher knows which of the two streams are terminals.
         boolean errIsTerminal = Boolean.getBoolean("shelfmark.terminal");

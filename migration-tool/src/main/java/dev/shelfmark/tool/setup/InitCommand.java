@@ -10,6 +10,7 @@ import dev.shelfmark.tool.migrate.strimzi.KafkaResource;
 import dev.shelfmark.tool.storage.bucket.Bucket;
 import dev.shelfmark.tool.storage.bucket.BucketOptions;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
+import dev.shelfmark.tool.support.cli.ClusterId;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.cluster.ClusterIdentity;
 import dev.shelfmark.tool.support.cluster.Coverage;
@@ -67,6 +68,7 @@ public final class InitCommand extends ToolCommand {
 
     @Option(
             names = "--cluster",
+            converter = ClusterId.class,
             paramLabel = "ID",
             description = "The id of the Kafka cluster. This is only needed if no broker is running.")
     private @Nullable String clusterId;

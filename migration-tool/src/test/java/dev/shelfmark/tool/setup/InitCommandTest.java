@@ -404,4 +404,16 @@ class InitCommandTest {
                 List.of(offsets),
                 MemoryBrokers.tiered(MetadataTopic.NAME, "remote.storage.enable=false"));
     }
+
+    @Test
+    void aCarriageReturnAfterTheClustersIdIsNoPartOfIt() {
+        shell.runConfigured("init", "--no-broker-check", "--cluster", Shell.CLUSTER + "\r")
+                .exits(0);
+        shell.runConfigured("init", "--no-broker-check", "--cluster", "one\ntwo")
+                .exits(2);
+
+        assertThat(shell.provider.database.clusters())
+                .extracting(ClusterRecord::clusterId)
+                .containsExactly(Shell.CLUSTER);
+    }
 }

@@ -131,7 +131,7 @@ class StateCommandTest {
                 .isEqualTo(String.join(
                         "\r\n",
                         "cluster,state,revision,changedAt,changedBy,note",
-                        "MkU3OEVBNTcwNTJENDM2Qg,importing,1,2026-05-03T10:15:30Z,bob,\"a note, with\nlines\"",
+                        "MkU3OEVBNTcwNTJENDM2Qg,importing,1,2026-05-03T10:15:30.000Z,bob,\"a note, with\nlines\"",
                         ""));
     }
 

@@ -75,7 +75,7 @@ public final class SkippedEvents {
         Map<String, @Nullable Object> line = new LinkedHashMap<>();
         line.put("metadataPartition", record.partition());
         line.put("offset", record.offset());
-        line.put("written", Instant.ofEpochMilli(record.timestampMs()).toString());
+        line.put("written", Instant.ofEpochMilli(record.timestampMs()));
         line.put("reason", reason.name());
         line.put("detail", detail);
         if (partition != null) {

@@ -65,7 +65,7 @@ public final class SegmentsCommand extends InspectCommand {
             Column.of("leaderEpochs", row -> epochs(row.segment), Form.WIDE),
             Column.of("txnIndexEmpty", row -> row.segment.txnIndexEmpty(), Form.WIDE),
             Column.of("customMetadataSize", Row::customMetadataSize, Form.BYTES, Form.WIDE),
-            Column.of("customMetadata", Row::customMetadata, Form.WIDE),
+            Column.of("customMetadata", Row::customMetadata, Form.WIDE, Form.GENERATED),
             Column.of("brokerId", row -> row.segment.brokerId(), Form.WIDE),
             Column.of("changedAt", row -> row.segment.changedAt(), Form.TIME),
             Column.titled(

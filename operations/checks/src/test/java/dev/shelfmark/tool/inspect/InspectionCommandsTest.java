@@ -89,7 +89,7 @@ final class InspectionCommandsTest {
                 .anySatisfy(line -> assertThat(line)
                         .startsWith(Shell.CLUSTER + ",orders,"
                                 + TextualId.of(orders.key().topicId()) + ",2,,3," + 3 * mib64
-                                + ",,,,,2026-04-03T10:14:30Z,2026-05-03T09:14:30Z," + mib64))
+                                + ",,,,,2026-04-03T10:14:30.000Z,2026-05-03T09:14:30.000Z," + mib64))
                 .anySatisfy(line -> assertThat(line).contains(",payments,", ",1,,0,0,"))
                 .hasSize(2);
     }

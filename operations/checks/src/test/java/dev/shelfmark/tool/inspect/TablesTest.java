@@ -198,7 +198,7 @@ final class TablesTest {
         assertThat(segment.get("sizeInBytes").isNumber()).isTrue();
         assertThat(segment.get("customMetadata").asText()).isEqualTo("AQID");
         assertThat(segment.get("customMetadataSize").asInt()).isEqualTo(3);
-        assertThat(segment.get("changedAt").asText()).isEqualTo("2026-04-26T10:15:30Z");
+        assertThat(segment.get("changedAt").asText()).isEqualTo("2026-04-26T10:15:30.000Z");
         JsonNode lookup = new ObjectMapper()
                 .readTree(shell.runConfigured("segments --topic " + LONG
                                 + " --partition 117 --offset 12345000007 --output json --layout aiven")

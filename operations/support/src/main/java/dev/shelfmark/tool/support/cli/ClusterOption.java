@@ -9,6 +9,7 @@ public final class ClusterOption {
 
     @Option(
             names = "--cluster",
+            converter = ClusterId.class,
             paramLabel = "ID",
             description = "The id of the Kafka cluster, or " + ALL + ". The default is the cluster of the configured"
                     + " brokers, and without brokers every cluster in the catalogue.")

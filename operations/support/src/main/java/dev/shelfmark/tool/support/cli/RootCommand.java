@@ -59,6 +59,8 @@ public abstract class RootCommand implements Callable<Integer>, TopicCopy.Opener
                 .registerConverter(Instant.class, text -> Durations.moment(text, context.now()))
                 .registerConverter(UUID.class, RootCommand::id)
                 .setDefaultValueProvider(argument -> defaultValue(argument, context))
+                // Otherwise, "--note @one" would store the contents of the file "one".
+                .setExpandAtFiles(false)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setUsageHelpAutoWidth(true)
                 .setExecutionStrategy(parsed -> Execution.run(parsed, false))
@@ -94,6 +96,11 @@ public abstract class RootCommand implements Callable<Integer>, TopicCopy.Opener
     /** Runs before a command's arguments are parsed. The first argument is on the top of the stack. */
     private static boolean preprocess(
             Stack<String> arguments, CommandSpec command, @Nullable ArgSpec none, Map<String, Object> info) {
+        if (arguments.stream().anyMatch(argument -> argument.indexOf(StoreOptions.UNDECODABLE) >= 0)) {
+            throw new CommandLine.ParameterException(
+                    command.commandLine(),
+                    "an argument has bytes that are not text in this locale; set LC_ALL to the locale in which you typed it");
+        }
         HyphenatedValues.prepare(arguments, command);
         return false;
     }

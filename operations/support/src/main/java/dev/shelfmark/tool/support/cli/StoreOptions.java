@@ -33,9 +33,9 @@ final class StoreOptions {
     private static final Duration BROKERS_RETENTION = Duration.ofDays(7);
 
     /**
-     * The character that the JVM substitutes for bytes in the environment that are invalid in the locale's encoding.
+     * The character that the JVM substitutes for bytes in an argument or a variable that are invalid in the locale's encoding.
      */
-    private static final char UNDECODABLE = '\uFFFD';
+    static final char UNDECODABLE = '\uFFFD';
 
     @Option(
             names = "--user",

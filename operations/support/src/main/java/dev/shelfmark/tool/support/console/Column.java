@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Column<R>(String name, String title, Function<R, @Nullable Object> getter, Set<Form> forms) {
 
-    /** How text output shows a column. */
+    /** How a column is shown. */
     public enum Form {
         /** Numbers with thousands separators. */
         COUNT,
@@ -36,6 +36,8 @@ public record Column<R>(String name, String title, Function<R, @Nullable Object>
         NOTE,
         /** Printed once above the rows that share it. A new value starts a new section. */
         GROUP,
+        /** A value that the command has encoded itself, such as base64. CSV never takes it for somebody's formula. */
+        GENERATED,
         /** Shown only with {@code --wide}. */
         WIDE
     }
@@ -67,15 +69,19 @@ public record Column<R>(String name, String title, Function<R, @Nullable Object>
     Object json(R row) {
         Object value = getter.apply(row);
         boolean kept = value instanceof List || value instanceof Number || value instanceof Boolean;
-        return kept || value == null ? value : value.toString();
+        return kept || value == null ? value : text(value);
     }
 
     /** The exact value as text. Spaces separate the elements of a list. */
     String exact(R row) {
-        Object value = getter.apply(row);
-        return value instanceof List<?> list
-                ? list.stream().map(String::valueOf).collect(Collectors.joining(" "))
-                : Objects.toString(value, "");
+        return text(getter.apply(row));
+    }
+
+    private static String text(@Nullable Object value) {
+        if (value instanceof List<?> list) {
+            return list.stream().map(Column::text).collect(Collectors.joining(" "));
+        }
+        return value instanceof Instant instant ? Formats.exact(instant) : Objects.toString(value, "");
     }
 
     /** The value in human-readable form, which may be rounded. */
@@ -88,8 +94,8 @@ public record Column<R>(String name, String title, Function<R, @Nullable Object>
         } else if (value instanceof Number number && is(Form.BYTES)) {
             return Formats.bytes(number.longValue());
         } else if (value instanceof String digits && is(Form.ZERO_PADDED)) {
-            return digits.replaceFirst("^0+(?=\\d)", "");
+            return digits.isEmpty() ? digits : Long.toString(Long.parseLong(digits));
         }
-        return value instanceof Number number && is(Form.DURATION) ? Formats.duration(number.longValue()) : exact(row);
+        return value instanceof Number number && is(Form.DURATION) ? Formats.duration(number.longValue()) : text(value);
     }
 }

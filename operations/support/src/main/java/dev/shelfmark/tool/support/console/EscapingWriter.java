@@ -22,6 +22,15 @@ public sealed class EscapingWriter extends PrintWriter permits MessageWriter {
         return escape(text, false);
     }
 
+    static boolean isPrintableAscii(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) < ' ' || text.charAt(i) > '~') {
+                return false;
+            }
+        }
+        return true;
+    }
+
     static String keepingLayout(String text) {
         return escape(text, true);
     }
@@ -31,17 +40,30 @@ public sealed class EscapingWriter extends PrintWriter permits MessageWriter {
     }
 
     private static String escape(String text, boolean keepLayout) {
-        StringBuilder safe = new StringBuilder(text.length());
-        for (int i = 0; i < text.length(); i++) {
+        int plain = 0;
+        while (plain < text.length() && isPlain(text.charAt(plain), keepLayout)) {
+            plain++;
+        }
+        if (plain == text.length()) {
+            return text;
+        }
+        StringBuilder safe = new StringBuilder(text.length()).append(text, 0, plain);
+        for (int i = plain; i < text.length(); i++) {
             char c = text.charAt(i);
-            boolean control = Character.isISOControl(c) || Character.getType(c) == Character.FORMAT;
-            if (!control || (keepLayout && (c == '\n' || c == '\t' || text.startsWith("\r\n", i)))) {
+            if (isPlain(c, keepLayout) || (keepLayout && text.startsWith("\r\n", i))) {
                 safe.append(c);
             } else {
                 safe.append("\\u").append(HexFormat.of().toHexDigits(c));
             }
         }
         return safe.toString();
+    }
+
+    private static boolean isPlain(char c, boolean keepLayout) {
+        if (c < ' ') {
+            return keepLayout && (c == '\n' || c == '\t');
+        }
+        return c <= '~' || !(Character.isISOControl(c) || Character.getType(c) == Character.FORMAT);
     }
 
     @Override

@@ -5,7 +5,9 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
 import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
@@ -17,6 +19,9 @@ public final class Formats {
     private static final String[] UNITS = {"KiB", "MiB", "GiB", "TiB", "PiB", "EiB"};
     static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    private static final DateTimeFormatter EXACT =
+            new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
 
     private Formats() {}
 
@@ -31,12 +36,16 @@ public final class Formats {
             value /= KIB;
             unit++;
         } while (value >= KIB - 0.05 && unit < UNITS.length - 1);
-        return String.format(Locale.ROOT, "%.1f %s", value, UNITS[unit]);
+        return Math.round(value * 10) / 10.0 + " " + UNITS[unit];
     }
 
     /** Formats a number as {@code 1,954}. */
     public static String count(long number) {
-        return String.format(Locale.ROOT, "%,d", number);
+        StringBuilder digits = new StringBuilder().append(number);
+        for (int comma = digits.length() - 3; comma > (number < 0 ? 1 : 0); comma -= 3) {
+            digits.insert(comma, ',');
+        }
+        return digits.toString();
     }
 
     /** Formats a number of things as {@code 1 segment} or {@code 1,954 segments}. */
@@ -58,6 +67,11 @@ public final class Formats {
     /** Formats an instant as {@code 2026-05-03 10:15:00 UTC}. */
     public static String time(Instant instant) {
         return TIME.format(instant) + " UTC";
+    }
+
+    /** Formats an instant for programs, always with milliseconds, so that times have one form and sort as text. */
+    public static String exact(Instant instant) {
+        return EXACT.format(instant);
     }
 
     /** The day of an instant in UTC. */
@@ -83,20 +97,28 @@ public final class Formats {
      * Prints a label followed by its text, wrapped at 120 characters or the terminal's width, whichever is smaller.
      * Prints nothing if the text is empty.
      *
-     * @param gap the separator at which lines may break. The text between two separators is never split, so a line may
+     * @param gap the spaces at which lines may break. The text between two separators is never split, so a line may
      *     exceed the width
      */
     public static void wrap(PrintWriter out, String label, int indent, String gap, String unsafeText) {
-        // A line break in a name must not begin a line that looks like one of ours.
-        String text = EscapingWriter.oneLine(unsafeText);
-        int width = Math.min(WIDTH, Terminal.widthOf(out));
-        int from = 0;
-        while (from < text.length()) {
-            String begin = from == 0 ? label : " ".repeat(indent);
-            String rest = text.substring(from) + gap;
-            int length = Math.max(rest.indexOf(gap), rest.lastIndexOf(gap, width - begin.length()));
-            Terminal.show(out, begin + rest.substring(0, length).stripTrailing());
-            from += length + gap.length();
+        if (!unsafeText.isEmpty()) {
+            // A line break in a name must not begin a line that looks like one of ours.
+            String[] words = EscapingWriter.oneLine(unsafeText).split("(?=" + gap + ")(?<! )", -1);
+            fill(out, Math.min(WIDTH, Terminal.widthOf(out)), label, " ".repeat(indent), List.of(words));
         }
+    }
+
+    /** Prints as many words on each line as fit. A word begins with the spaces that separate it from the one before. */
+    static void fill(PrintWriter out, int width, String firstIndent, String indent, List<String> words) {
+        StringBuilder line = new StringBuilder(firstIndent).append(words.get(0));
+        for (String word : words.subList(1, words.size())) {
+            if (line.length() + word.length() <= width) {
+                line.append(word);
+            } else {
+                Terminal.show(out, line.toString());
+                line = new StringBuilder(indent).append(word.stripLeading());
+            }
+        }
+        Terminal.show(out, line.toString().stripTrailing());
     }
 }

@@ -48,20 +48,12 @@ public final class MessageWriter extends EscapingWriter implements Messages {
     public void paragraph(String indent, String message) {
         int width = Terminal.widthOf(this);
         EscapingWriter lines = new EscapingWriter(target());
-        if (indent.length() + message.length() <= width || message.contains("\n")) {
+        if (indent.length() + message.length() <= width || message.contains("\n") || message.isBlank()) {
             Terminal.show(lines, indent + message);
             return;
         }
-        String line = indent;
-        for (String word :
-                WORD.matcher(message).results().map(MatchResult::group).toList()) {
-            if (line.isBlank() || line.length() + word.length() <= width) {
-                line += word;
-            } else {
-                Terminal.show(lines, line);
-                line = (indent.isEmpty() ? CONTINUATION : indent) + word.stripLeading();
-            }
-        }
-        Terminal.show(lines, line);
+        List<String> words =
+                WORD.matcher(message).results().map(MatchResult::group).toList();
+        Formats.fill(lines, width, indent, indent.isEmpty() ? CONTINUATION : indent, words);
     }
 }

@@ -59,6 +59,15 @@ public final class Terminal extends PrintWriter {
                         () -> out.println(line));
     }
 
+    /** Like {@link #show}, but leaves flushing to the caller, because a system call for each row slows a long table down. */
+    static void showRow(PrintWriter out, String line) {
+        if (behind(out).isPresent()) {
+            show(out, line);
+        } else {
+            out.write(line + System.lineSeparator());
+        }
+    }
+
     /** Only the severity is passed to picocli as markup, because the rest of the line may contain untrusted names. */
     private static String coloured(String line) {
         return SEVERITY.matcher(line).replaceFirst(severity -> {

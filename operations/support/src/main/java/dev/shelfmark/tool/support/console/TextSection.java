@@ -8,9 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.StringJoiner;
-import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Lays out and prints one section of a {@link Table} in text form, which is a run of rows under one line of headings.
@@ -105,11 +104,23 @@ final class TextSection<R> {
         return widths.values().stream().mapToInt(width -> width + GAP.length()).sum() - GAP.length();
     }
 
-    private void widen(List<R> rows) {
-        for (R row : rows) {
-            widths.replaceAll(
-                    (column, width) -> Math.max(width, text(column, row).length()));
+    /** Makes room for the rows, and returns the texts of their ordinary columns. */
+    private List<String[]> widen(List<R> rows) {
+        List<String[]> texts = Stream.generate(() -> new String[widths.size()])
+                .limit(rows.size())
+                .toList();
+        int place = 0;
+        for (Map.Entry<Column<R>, Integer> column : widths.entrySet()) {
+            int width = column.getValue();
+            for (int row = 0; row < rows.size(); row++) {
+                String text = text(column.getKey(), rows.get(row));
+                texts.get(row)[place] = text;
+                width = Math.max(width, text.length());
+            }
+            column.setValue(width);
+            place++;
         }
+        return texts;
     }
 
     /** Whether a column is printed once above the headings, which requires the same value in all rows. */
@@ -132,17 +143,24 @@ final class TextSection<R> {
     }
 
     void print(List<R> rows) {
-        widen(rows);
+        List<String[]> texts = widen(rows);
+        int[] padded = widths.entrySet().stream()
+                .mapToInt(column -> numbers.contains(column.getKey()) ? column.getValue() : -column.getValue())
+                .toArray();
         if (!hasPrintedHeadings) {
             hasPrintedHeadings = true;
             Formats.wrap(out, "", 0, WIDE_GAP, labelled(shared, first));
-            printLine(Column::title);
+            printLine(widths.keySet().stream().map(Column::title).toArray(String[]::new), padded);
         }
-        for (R row : rows) {
-            printLine(column -> text(column, row));
-            Formats.wrap(out, INDENT, INDENT.length(), WIDE_GAP, labelled(overflow, row));
+        for (int i = 0; i < rows.size(); i++) {
+            R row = rows.get(i);
+            printLine(texts.get(i), padded);
+            if (!overflow.isEmpty()) {
+                Formats.wrap(out, INDENT, INDENT.length(), WIDE_GAP, labelled(overflow, row));
+            }
             notes.forEach(note -> Formats.wrap(out, INDENT + label(note), 2 * INDENT.length(), " ", text(note, row)));
         }
+        out.flush();
     }
 
     private String labelled(List<Column<R>> columns, R row) {
@@ -156,18 +174,22 @@ final class TextSection<R> {
         return column.title().toLowerCase(Locale.ROOT).replace("(utc)", "(UTC)") + ": ";
     }
 
-    private void printLine(Function<Column<R>, String> texts) {
-        StringJoiner line = new StringJoiner(GAP);
-        widths.forEach((column, width) -> {
-            String text = texts.apply(column);
-            String padding = " ".repeat(width - text.length());
-            line.add(numbers.contains(column) ? padding + text : text + padding);
-        });
-        Terminal.show(out, line.toString().stripTrailing());
+    /** As in {@code printf}, a negative width aligns its text to the left. */
+    private void printLine(String[] texts, int[] padded) {
+        StringBuilder line = new StringBuilder();
+        for (int i = 0; i < texts.length; i++) {
+            String padding = " ".repeat(Math.abs(padded[i]) - texts[i].length());
+            line.append(padded[i] > 0 ? padding : "")
+                    .append(texts[i])
+                    .append(padded[i] > 0 ? "" : padding)
+                    .append(GAP);
+        }
+        Terminal.showRow(out, line.toString().stripTrailing());
     }
 
     /** A value on one line: line breaks, such as those in a note, become spaces. */
     private String text(Column<R> column, R row) {
-        return EscapingWriter.oneLine(column.rounded(row).replaceAll("\\R", " "));
+        String text = column.rounded(row);
+        return EscapingWriter.isPrintableAscii(text) ? text : EscapingWriter.oneLine(text.replaceAll("\\R", " "));
     }
 }
