@@ -16,6 +16,7 @@ import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.check.TieredCluster;
 import dev.shelfmark.tool.check.finding.FindingCause;
+import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
@@ -415,7 +416,7 @@ final class CleanCommandTest extends TieredCluster {
                 .startsWith(
                         "{\"kind\":\"ORPHAN\",\"cluster\":\"" + Shell.CLUSTER + "\",\"topic\":\"orders\",\"objects\":[")
                 .contains("{\"key\":\"" + bucket.relativize(log) + "\",\"size\":" + Files.size(log)
-                        + ",\"lastModified\":\"" + MONTH_AGO.truncatedTo(ChronoUnit.SECONDS) + "\"}");
+                        + ",\"lastModified\":\"" + Formats.exact(MONTH_AGO.truncatedTo(ChronoUnit.SECONDS)) + "\"}");
     }
 
     @Test

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code history}. */
 final class HistoryCommandTest {
 
-    private static final String MOMENT = "2026-05-03T09:00:00Z";
+    private static final String MOMENT = "2026-05-03T09:00:00.000Z";
     private static final long MOMENT_MS = Instant.parse(MOMENT).toEpochMilli();
 
     private final Shell shell;
