@@ -36,7 +36,9 @@ final class RefusedCatalogueTest {
             Map.entry("explain", " orders"),
             Map.entry("clean", " --bucket DIRECTORY --plan DIRECTORY/plan"),
             Map.entry("report", " --file DIRECTORY/report.html"),
-            Map.entry("restore cluster", " --cluster c --kafka-home DIRECTORY --nodes DIRECTORY/node --to DIRECTORY"),
+            Map.entry(
+                    "restore cluster",
+                    " --cluster c --settings-backup none --kafka-home DIRECTORY --nodes DIRECTORY/node --to DIRECTORY"),
             Map.entry("restore finish", " --from DIRECTORY"),
             Map.entry("restore topic", " --topic orders --to new"));
 

@@ -195,6 +195,7 @@ final class WithoutDatabaseBrokerTest {
                         "restore",
                         "cluster",
                         "--cluster=lost",
+                        "--settings-backup=none",
                         "--kafka-home=" + home,
                         nodes,
                         "--to=" + directory.resolve("new"),

@@ -180,8 +180,8 @@ final class ApplicationsDrill {
 
     /** Restores with the lost cluster's own files, and follows the advice about the aged record. */
     void restore() throws Exception {
-        assertThat(lost.run(Step.WRITE, "--wait=1s").exits(0).output())
-                .containsPattern("min.insync.replicas=2.*controller");
+        lost.pauseAndRepair();
+        lost.run(Step.WRITE, "--wait=1s", "--partitions=orders=2").exits(0);
         lost.copyDirectories();
         lost.startNodes();
         cluster.brokers().forEach(cluster::awaitUp);

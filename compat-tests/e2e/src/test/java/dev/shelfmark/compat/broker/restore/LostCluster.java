@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 
 /** Loses a test cluster's disks, and runs the commands of "The whole cluster is lost" in docs/guides/restore.md on it. */
 public final class LostCluster {
-    /** The page's commands, in their order. */
+    /** The backup, and then the page's commands in their order. */
     enum Step {
         BACKUP,
         SCHEMA,
@@ -38,6 +38,8 @@ public final class LostCluster {
         DELETE
     }
 
+    private static final String CUSTOM_METADATA = "REMOTE_SIZE,OBJECT_KEY";
+
     private final TestCluster cluster;
     private final List<String> commands;
     private final Map<String, String> placeholders = new HashMap<>();
@@ -47,7 +49,8 @@ public final class LostCluster {
 
     LostCluster(TestCluster cluster, CatalogueServer catalogue) throws IOException {
         this.cluster = cluster;
-        commands = commands("The whole cluster is lost");
+        commands = new ArrayList<>(List.of("shelfmark backup-settings --file settings.json"));
+        commands.addAll(commands("The whole cluster is lost"));
         assertThat(commands).hasSameSizeAs(Step.values());
 
         packaged = ShelfmarkCommand.in(
@@ -135,10 +138,22 @@ public final class LostCluster {
     /** Runs one of the page's commands in this process: a backup now, and the others ten minutes later. */
     ShelfmarkCommand.Result run(Step step, String... more) {
         backedUp |= step == Step.BACKUP;
-        String command = command(step).substring("shelfmark ".length());
+        return runLine(step, command(step), more);
+    }
+
+    /** Runs a command that an error has advised. Only a broker's file with Aiven's settings could name the bucket. */
+    ShelfmarkCommand.Result runAdvised(String command) {
+        return runLine(
+                Step.REPAIR, command.replace("BUCKET", "s3://tiered --aiven-custom-metadata " + CUSTOM_METADATA));
+    }
+
+    private ShelfmarkCommand.Result runLine(Step step, String line, String... more) {
+        String command = line.substring("shelfmark ".length());
         List<String> arguments = new ArrayList<>();
-        for (String word :
-                (backedUp ? command : command.replace("--settings-backup settings.json", "")).split(" +", -1)) {
+        for (String word : (backedUp
+                        ? command
+                        : command.replace("--settings-backup settings.json", "--settings-backup none"))
+                .split(" +", -1)) {
             if (word.equals("nodes/*.properties")) {
                 cluster.nodes().forEach(Broker::writeProperties);
                 cluster.nodes()
@@ -148,7 +163,8 @@ public final class LostCluster {
             }
         }
         // In the place of the page's one file, because tests vary the login and which brokers are asked.
-        arguments.add("--config=" + packaged.directory().resolve(ShelfmarkCommand.CONFIG));
+        int endOfOptions = arguments.contains("--") ? arguments.indexOf("--") : arguments.size();
+        arguments.add(endOfOptions, "--config=" + packaged.directory().resolve(ShelfmarkCommand.CONFIG));
         if (List.of(Step.BACKUP, Step.FINISH, Step.RETENTION).contains(step)) {
             arguments.add("--bootstrap-server=" + cluster.bootstrapServers());
         }
@@ -167,8 +183,15 @@ public final class LostCluster {
                 .await(Duration.ofMinutes(10));
     }
 
+    /** Prepares a catalogue that has survived. */
+    void pauseAndRepair() {
+        runAdvised("shelfmark state set --yes --note restore -- CLUSTER recovering")
+                .exits(0);
+        repair();
+    }
+
     /** Brings the bucket's segments into the catalogue, with the custom metadata that this storage plugin keeps. */
     void repair() {
-        run(Step.REPAIR, "--aiven-custom-metadata", "REMOTE_SIZE,OBJECT_KEY").exits(0);
+        run(Step.REPAIR, "--aiven-custom-metadata", CUSTOM_METADATA).exits(0);
     }
 }

@@ -284,11 +284,11 @@ class RestoreBrokerTest {
                                     .map(Scram::credential)
                                     .toList());
             assertThat(lost.run(Step.PLAN, users).exits(1).output())
-                    .contains("nothing was tiered: compacted", "orders (from 3 to at least 4)", "--accept-later-start")
+                    .contains("saved records: compacted", "--partitions=later=1,orders=4", "--accept-later-start")
                     .containsPattern("not in the backup; assuming replication factor 3.*: later")
-                    .containsPattern("before the first readable segment: .*brief-0");
+                    .containsIgnoringWhitespaces("brief-0 (offsets 0 to");
             assertThat(lost.restored()).doesNotExist();
-            lost.run(Step.WRITE, users, "--partitions=orders=5", "--accept-later-start", "--wait=1s")
+            lost.run(Step.WRITE, users, "--partitions=later=1,orders=5", "--accept-later-start", "--wait=1s")
                     .exits(0);
             lost.copyDirectories();
             lost.forgetLogStarts();
@@ -503,12 +503,13 @@ class RestoreBrokerTest {
             int oldPort = Ports.free();
             Broker old = moveAway(cluster, oldPort);
 
+            lost.pauseAndRepair();
             Path bucket = cluster.remoteTier();
             Path hidden = Files.move(bucket, bucket.resolveSibling("hidden"));
             assertThat(lost.run(Step.WRITE, "--wait", "1s").exits(6).output())
                     .contains("cannot read the last segment of orders-0", "encryption keys");
             assertThat(lost.restored()).isEmptyDirectory();
-            assertThat(states(catalogue)).containsExactly(ClusterState.READY);
+            assertThat(states(catalogue)).containsExactly(ClusterState.RECOVERING);
             Files.move(hidden, bucket);
             lost.run(Step.WRITE, "--wait", "1s").exits(0);
             Path firstRun = Files.move(lost.restored(), lost.restored().resolveSibling("first-run"));

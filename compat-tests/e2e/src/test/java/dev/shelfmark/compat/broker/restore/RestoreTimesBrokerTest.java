@@ -74,7 +74,11 @@ class RestoreTimesBrokerTest {
             Broker node = cluster.broker(1);
             Path secondDisk = cluster.directory().resolve("second-disk");
             configure(node, secondDisk);
-            upload(cluster, partitions);
+            upload(
+                    cluster,
+                    IntStream.range(0, partitions)
+                            .mapToObj(RestoreTimesBrokerTest::partition)
+                            .toList());
             Path scram = Files.writeString(
                     cluster.directory().resolve("scram"), "SCRAM-SHA-256=[name=ada,password=secret]\n");
             LostCluster lost = new LostCluster(cluster, catalogue);
@@ -132,8 +136,13 @@ class RestoreTimesBrokerTest {
                 "rlmm.config.cluster.state.poll.ms");
     }
 
+    private static TopicIdPartition partition(int index) {
+        int topic = index / PARTITIONS_PER_TOPIC;
+        return new TopicIdPartition(new Uuid(1, topic), index % PARTITIONS_PER_TOPIC, "topic-" + topic);
+    }
+
     /** Uploads one segment of two records for each partition. */
-    private static void upload(TestCluster cluster, int partitions) throws Exception {
+    static void upload(TestCluster cluster, List<TopicIdPartition> partitions) throws Exception {
         Path empty = Files.createFile(cluster.directory().resolve("empty"));
         Path index = Files.write(
                 cluster.directory().resolve("index"),
@@ -142,9 +151,7 @@ class RestoreTimesBrokerTest {
         ProducerStateManager.writeSnapshot(snapshot.toFile(), Map.of(), false);
         try (var storage = new FileSystemRemoteStorageManager()) {
             storage.configure(Map.of(FileSystemRemoteStorageManager.DIRECTORY, cluster.remoteTier()));
-            for (int i = 0; i < partitions; i++) {
-                int topic = i / PARTITIONS_PER_TOPIC;
-                var partition = new TopicIdPartition(new Uuid(1, topic), i % PARTITIONS_PER_TOPIC, "topic-" + topic);
+            for (TopicIdPartition partition : partitions) {
                 var record = new SimpleRecord(
                         LONG_AGO_MS, Utils.utf8(partition.topicPartition().toString()));
                 byte[] content = Utils.toArray(MemoryRecords.withRecords(START, Compression.NONE, EPOCH, record, record)

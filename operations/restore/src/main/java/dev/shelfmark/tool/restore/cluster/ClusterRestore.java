@@ -29,7 +29,7 @@ final class ClusterRestore {
      */
     record Request(
             SettingsBackup backup,
-            TopicChoices topics,
+            Choices choices,
             KafkaHome kafka,
             List<Node> nodes,
             List<String> scramUsers,
@@ -38,16 +38,16 @@ final class ClusterRestore {
     private final RowTransfer catalogue;
     private final ClusterRecord lost;
     private final Request request;
-    private final Planner planner;
+    private final LostTopics topics;
     private final Proposal proposal;
     private final List<ClusterRecord> earlierCopies;
 
     private ClusterRestore(
-            RowTransfer catalogue, ClusterRecord lost, Request request, Planner planner, Proposal proposal) {
+            RowTransfer catalogue, ClusterRecord lost, Request request, LostTopics topics, Proposal proposal) {
         this.catalogue = catalogue;
         this.lost = lost;
         this.request = request;
-        this.planner = planner;
+        this.topics = topics;
         this.proposal = proposal;
         this.earlierCopies = catalogue.unfinishedCopies(lost.clusterId());
     }
@@ -57,16 +57,17 @@ final class ClusterRestore {
      *
      * @throws CommandException if there is no segment to restore, or another cluster uses the segments
      */
-    static ClusterRestore plan(RowTransfer catalogue, ClusterRecord lost, Request request, ToolContext context) {
-        Planner planner = new Planner(request.backup(), request.nodes());
-        catalogue.read(lost.clusterId(), planner);
-        Proposal proposal = planner.plan(lost.clusterId(), request.topics(), context.now());
-        catalogue.requireSoleOwner(proposal.plan(), lost.clusterId());
-        if (proposal.plan().tiered().isEmpty()) {
+    static ClusterRestore plan(LostCatalogue source, RowTransfer catalogue, Request request, ToolContext context) {
+        ClusterRecord lost = source.cluster();
+        LostTopics topics = source.read(request.backup());
+        if (topics.all().stream().noneMatch(LostTopic::hasSegments)) {
             throw CommandException.refused("the catalogue has no segment of cluster " + lost.clusterId()
-                    + " to restore. Add the segments first by running 'shelfmark repair' with --bucket");
+                    + " to restore. Check the bucket and its prefix, and run 'shelfmark repair' again");
         }
-        return new ClusterRestore(catalogue, lost, request, planner, proposal);
+        Proposal proposal =
+                Planner.propose(lost.clusterId(), topics, request.nodes(), request.choices(), context.now());
+        catalogue.requireSoleOwner(proposal.plan(), lost.clusterId());
+        return new ClusterRestore(catalogue, lost, request, topics, proposal);
     }
 
     Proposal proposal() {
@@ -93,7 +94,7 @@ final class ClusterRestore {
                 request.kafka().write(nodeWriterJob(staging), context.stopped());
                 JsonFile.write(new ResultFile("--to", staging.resolve(Plan.FILE)), proposal.plan());
                 earlierCopies.forEach(catalogue::discard);
-                catalogue.handOver(lost, proposal.plan(), planner);
+                catalogue.handOver(lost, proposal.plan(), topics);
                 moveIntoPlace(staging);
             } finally {
                 Utils.delete(staging.toFile());

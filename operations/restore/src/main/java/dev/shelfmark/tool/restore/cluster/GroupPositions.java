@@ -19,31 +19,28 @@ import java.util.stream.Collectors;
 final class GroupPositions {
     private static final int NO_EPOCH = -1;
 
-    private final SettingsBackup backup;
     private final Set<String> savedIds;
     private final Map<String, Plan.Topic> topics;
     private final BiConsumer<String, String> notes;
 
     /** Passes each note to {@code notes}, with the id of the group that it concerns. */
     GroupPositions(SettingsBackup backup, List<Plan.Topic> topics, BiConsumer<String, String> notes) {
-        this.backup = backup;
         this.savedIds = backup.topics().stream().map(SettingsBackup.Topic::id).collect(Collectors.toSet());
         this.topics = topics.stream().collect(Collectors.toMap(Plan.Topic::name, topic -> topic));
         this.notes = notes;
     }
 
-    /** Returns the offsets to commit, by group id. */
-    Map<String, List<Position>> plan() {
+    /** Returns the offsets to set, by group id, for the saved consumer groups or for the saved share groups. */
+    Map<String, List<Position>> plan(Map<String, List<Position>> savedGroups) {
         Map<String, List<Position>> groups = new TreeMap<>();
-        backup.groups()
-                .forEach((group, saved) -> byTopic(saved).forEach((name, positions) -> {
-                    Plan.Topic topic = topics.get(name);
-                    if (topic != null) {
-                        // Offsets in an earlier topic of the same name say nothing about this one.
-                        Map<Integer, Position> usable = savedIds.contains(topic.id()) ? positions : Map.of();
-                        groups.computeIfAbsent(group, id -> new ArrayList<>()).addAll(plan(group, topic, usable));
-                    }
-                }));
+        savedGroups.forEach((group, saved) -> byTopic(saved).forEach((name, positions) -> {
+            Plan.Topic topic = topics.get(name);
+            if (topic != null) {
+                // Offsets in an earlier topic of the same name say nothing about this one.
+                Map<Integer, Position> usable = savedIds.contains(topic.id()) ? positions : Map.of();
+                groups.computeIfAbsent(group, id -> new ArrayList<>()).addAll(plan(group, topic, usable));
+            }
+        }));
         return groups;
     }
 

@@ -1,8 +1,10 @@
 package dev.shelfmark.tool.restore.cluster;
 
+import dev.shelfmark.tool.restore.files.Plan;
 import dev.shelfmark.tool.support.cli.ConfigFile;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +36,7 @@ record Node(String file, Map<String, String> settings) {
             "metadata.log.dir",
             "controller.listener.names");
 
+    private static final String PLUGIN_PREFIX = "remote.log.metadata.manager.impl.prefix";
     private static final String PLACEHOLDER = "${";
     private static final String WRITE_THE_VALUE =
             " has a placeholder, which only that node can resolve; write its value into this copy of the file";
@@ -87,6 +90,27 @@ record Node(String file, Map<String, String> settings) {
                     + Formats.some(servers)
                     + ", either add its file or, if it should not be a voter, remove it from this copy of the file");
         }
+    }
+
+    /**
+     * Returns how many partitions the brokers expect Kafka's metadata topic to have, or {@link Plan#UNKNOWN_PARTITIONS} if
+     * a placeholder hides the number.
+     */
+    static int metadataTopicPartitions(List<Node> brokers) {
+        Set<Integer> counts = new TreeSet<>();
+        for (Node broker : brokers) {
+            String prefix = broker.settings()
+                    .getOrDefault(PLUGIN_PREFIX, "rlmm.config.")
+                    .strip();
+            String value = broker.get(prefix + MetadataTopic.PARTITIONS_SETTING);
+            if ((prefix + value).contains(PLACEHOLDER)) {
+                return Plan.UNKNOWN_PARTITIONS;
+            }
+            broker.require(value.matches("|[1-9]\\d{0,5}"), "set " + MetadataTopic.PARTITIONS_SETTING + " to a number");
+            counts.add(value.isEmpty() ? MetadataTopic.DEFAULT_PARTITIONS : Integer.parseInt(value));
+            broker.require(counts.size() == 1, MetadataTopic.PARTITIONS_SETTING + " differs from " + brokers.get(0));
+        }
+        return counts.iterator().next();
     }
 
     private void validate() {

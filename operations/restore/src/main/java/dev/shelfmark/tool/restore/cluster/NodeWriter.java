@@ -60,6 +60,9 @@ final class NodeWriter {
      */
     private static final long NEVER_REGISTERED = -2;
 
+    /** Enough for more than a million producers in one partition. */
+    private static final int LARGEST_SNAPSHOT_MIB = 64;
+
     private static final int REQUESTS = 16;
     private static final int READ_ATTEMPTS = 4;
     private static final Duration READ_PAUSE = Duration.ofMillis(250);
@@ -123,7 +126,8 @@ final class NodeWriter {
                 job.nodes().stream().filter(Node::broker).findFirst().orElseThrow());
     }
 
-    private static List<ApiMessageAndVersion> records(Plan plan) {
+    /** Returns the bootstrap records. {@link MetadataSize} has to know their fields. */
+    static List<ApiMessageAndVersion> records(Plan plan) {
         List<ApiMessage> records = new ArrayList<>();
         for (Plan.Topic topic : plan.topics()) {
             records.add(new TopicRecord().setName(topic.name()).setTopicId(Uuid.fromString(topic.id())));
@@ -288,7 +292,12 @@ final class NodeWriter {
         for (int attempt = 1; ; attempt++) {
             try (InputStream content =
                     storage.manager().fetchIndex(segment, RemoteStorageManager.IndexType.PRODUCER_SNAPSHOT)) {
-                return content.readAllBytes();
+                byte[] snapshot = content.readNBytes(LARGEST_SNAPSHOT_MIB << 20);
+                if (content.read() >= 0) {
+                    throw new IOException(
+                            "its producer snapshot is larger than the limit of " + LARGEST_SNAPSHOT_MIB + " MiB");
+                }
+                return snapshot;
             } catch (IOException | RemoteStorageException | RuntimeException | LinkageError e) {
                 if (attempt == READ_ATTEMPTS) {
                     throw unreadable(segment, broker, storage.withoutSecrets(e));

@@ -1,34 +1,32 @@
 package dev.shelfmark.tool.restore.cluster;
 
-import dev.shelfmark.store.cluster.ClusterRecord;
-import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.text.TextFiles;
+import dev.shelfmark.tool.restore.cluster.Choices.Loss;
 import dev.shelfmark.tool.restore.files.JsonFile;
 import dev.shelfmark.tool.restore.files.Plan;
 import dev.shelfmark.tool.restore.files.SettingsBackup;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
+import dev.shelfmark.tool.support.cli.CommandKeys;
 import dev.shelfmark.tool.support.cli.Confirmation;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.console.Column;
 import dev.shelfmark.tool.support.console.Column.Form;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.OutputOption;
+import dev.shelfmark.tool.support.console.Shell;
 import dev.shelfmark.tool.support.failure.CommandException;
-import dev.shelfmark.tool.support.failure.FileErrors;
 import dev.shelfmark.tool.support.kafka.KafkaConnection;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,8 +38,9 @@ import picocli.CommandLine.Option;
         description = {
             "Experimental. Writes the log directories for a new Kafka 4.4 cluster, which then starts"
                     + " with the tiered records of a lost cluster.",
-            "Without --yes, the command only shows the plan. The new cluster gets a new id, and"
-                    + " tiered storage is paused for the lost cluster. The objects in the bucket are not"
+            "First compare the catalogue with the bucket, as docs/guides/restore.md shows. Without --yes, the command"
+                    + " only shows the plan. The new cluster gets a new id, and"
+                    + " tiered storage stays paused for the lost cluster. The objects in the bucket are not"
                     + " changed. Needs the owner's privileges, and a machine that can load the brokers'"
                     + " storage plugin."
         },
@@ -53,7 +52,7 @@ import picocli.CommandLine.Option;
             "      --nodes nodes/*.properties --to restored --yes"
         })
 public final class RestoreClusterCommand extends ToolCommand {
-    private static final List<Column<PartitionLoss>> COLUMNS = List.of(
+    private static final List<Column<Proposal.Row>> COLUMNS = List.of(
             Column.of("topic", row -> row.partition().topic()),
             Column.of("topicId", row -> row.partition().topicId(), Form.WIDE),
             Column.of("partition", row -> row.partition().number()),
@@ -62,7 +61,7 @@ public final class RestoreClusterCommand extends ToolCommand {
             Column.of("nextOffset", row -> row.partition().log().end()),
             Column.of("segments", row -> row.partition().log().segments(), Form.COUNT),
             Column.of("bytes", row -> row.partition().log().bytes(), Form.BYTES),
-            Column.of("lostAtLeast", PartitionLoss::lostAtLeast, Form.COUNT));
+            Column.of("lostAtLeast", Proposal.Row::lostAtLeast, Form.COUNT));
 
     @Option(
             names = "--cluster",
@@ -73,10 +72,11 @@ public final class RestoreClusterCommand extends ToolCommand {
 
     @Option(
             names = "--settings-backup",
+            required = true,
             paramLabel = "FILE",
-            description =
-                    "The latest file from 'shelfmark backup-settings'. Without a backup, the plan lists its assumptions.")
-    private @Nullable Path backupFile;
+            description = "The latest file from 'shelfmark backup-settings', or none to restore only the tiered topics,"
+                    + " without their settings, groups and ACLs.")
+    private Path backupFile = Path.of("");
 
     @Option(
             names = "--nodes",
@@ -112,26 +112,45 @@ public final class RestoreClusterCommand extends ToolCommand {
             split = ",",
             paramLabel = "TOPIC",
             description =
-                    "Restore the topics with these names or ids, although they seem to have been deleted before the backup.")
+                    "Restore the segments of the topics with these names or ids, although the backup does not vouch for them.")
     private Set<String> included = new HashSet<>();
 
     @Option(
             names = "--partitions",
             split = ",",
             paramLabel = "TOPIC=N",
-            description = "The number of partitions that a topic had, if the plan shows too few.")
+            description = "The number of partitions that a topic had, if the backup does not show it.")
     private Map<String, Integer> partitionCounts = new HashMap<>();
 
     @Option(
             names = "--accept-gaps",
-            description = "Also restore partitions that are missing segments at the start or in the middle.")
+            description =
+                    "Also restore partitions that lack segments in the middle or at the end. Implies --accept-later-start.")
     private boolean acceptGaps;
 
     @Option(
             names = "--accept-later-start",
-            description = "Also restore partitions that lack their first segments, even if"
+            description = "Also restore partitions that lack their first segments, or all of them, even if"
                     + " neither the backup, the catalogue nor the saved retention explains why.")
     private boolean acceptLaterStart;
+
+    @Option(
+            names = "--accept-fewer-replicas",
+            description = "Also restore topics that had more replicas than the new cluster has brokers.")
+    private boolean acceptFewerReplicas;
+
+    @Option(
+            names = "--share-groups",
+            split = ",",
+            paramLabel = "GROUP",
+            description = "The share groups whose offsets the backup lacks, or none. They receive all records again.")
+    private @Nullable Set<String> shareGroups;
+
+    @Option(
+            names = "--no-bucket-check",
+            description = "Use a catalogue that 'shelfmark repair' has not compared with the bucket. You confirm that"
+                    + " every segment in the bucket is already in the catalogue.")
+    private boolean noBucketCheck;
 
     @Option(
             names = "--scram-file",
@@ -160,31 +179,29 @@ public final class RestoreClusterCommand extends ToolCommand {
     @Override
     protected void run() {
         output.require(COLUMNS);
-        RowTransfer catalogue = new RowTransfer(target(), context(), progress());
         ClusterRestore.Request request = readRequest();
-        ClusterRecord lost = catalogue.cluster(clusterId);
-        catalogue.requireComplete(lost);
-        if (confirmation.isGiven()) {
+        LostCatalogue lost = new LostCatalogue(target(), clusterId, context(), progress());
+        // The refusal of a catalogue advises a pause, which nobody must apply to a running cluster.
+        if (confirmation.isGiven() || !(noBucketCheck || lost.isCompared(request.backup()))) {
             requireNoAnswer(request.backup());
-            catalogue.requireSilence(clusterId, silence);
         }
-        ClusterRestore restore = ClusterRestore.plan(catalogue, lost, request, context());
+        if (confirmation.isGiven()) {
+            lost.requireSilence(silence);
+        }
+        lost.requireComplete(request.backup(), noBucketCheck, bucketOf(request.nodes()));
+        ClusterRestore restore =
+                ClusterRestore.plan(lost, new RowTransfer(target(), context(), progress()), request, context());
         show(restore.proposal(), request.backup());
         restore.earlierCopies()
                 .forEach(copy -> err().println("this replaces the unfinished restore " + copy.clusterId()
                         + "; stop its nodes, and discard their directories"));
-        acceptedLoss().requireCovers(restore.proposal());
-        if (lost.state() == ClusterState.READY) {
-            err().warning("this plan assumes that the database is up to date. If you restored it from a"
-                    + " backup, first run 'shelfmark repair' with --bucket, or the later segments will be lost"
-                    + " (docs/guides/restore.md)");
-        }
+        MetadataSize.requireWithinLimit(restore.proposal().plan(), request.scramUsers());
+        restore.proposal().requireDecided();
         if (confirmation.isGiven()) {
             restore.execute(context(), progress());
             showNextSteps(restore.proposal().plan(), request.nodes());
         } else {
-            err().println("nothing was changed; add --yes to write the directories and pause tiered storage in cluster "
-                    + clusterId);
+            err().println("nothing was changed; add --yes to write the directories");
         }
     }
 
@@ -194,8 +211,7 @@ public final class RestoreClusterCommand extends ToolCommand {
         SettingsBackup backup = readBackup();
         requireAuthorizers(nodes, backup);
         requireEmptyDirectory();
-        TopicChoices topics = new TopicChoices(excluded, included, partitionCounts);
-        return new ClusterRestore.Request(backup, topics, kafka, nodes, readScramUsers(nodes), to);
+        return new ClusterRestore.Request(backup, choices(), kafka, nodes, readScramUsers(nodes), to);
     }
 
     /** A node without an authorizer stores ACLs without complaint, but lets everybody do anything. */
@@ -210,11 +226,29 @@ public final class RestoreClusterCommand extends ToolCommand {
         }
     }
 
-    private AcceptedLoss acceptedLoss() {
+    /** Returns the value to advise for {@code repair --bucket}. A broker's file also has the prefix and the endpoint. */
+    private static String bucketOf(List<Node> nodes) {
+        return nodes.stream()
+                .filter(node ->
+                        node.get("remote.log.storage.manager.class.name").startsWith("io.aiven."))
+                .map(Node::file)
+                .findFirst()
+                .orElse("BUCKET");
+    }
+
+    private Choices choices() {
+        Set<Loss> accepted = EnumSet.noneOf(Loss.class);
         if (acceptGaps) {
-            return AcceptedLoss.GAPS;
+            accepted.add(Loss.GAPS);
         }
-        return acceptLaterStart ? AcceptedLoss.LATER_START : AcceptedLoss.NONE;
+        if (acceptGaps || acceptLaterStart) {
+            accepted.add(Loss.LATER_START);
+        }
+        if (acceptFewerReplicas) {
+            accepted.add(Loss.FEWER_REPLICAS);
+        }
+        Set<String> named = Set.of(CommandKeys.NONE).equals(shareGroups) ? Set.of() : shareGroups;
+        return new Choices(excluded, included, partitionCounts, named, accepted);
     }
 
     private List<String> readScramUsers(List<Node> nodes) {
@@ -225,17 +259,11 @@ public final class RestoreClusterCommand extends ToolCommand {
             });
             return List.of();
         }
-        try {
-            return TextFiles.lines(scramFile).stream()
-                    .filter(line -> !line.isBlank())
-                    .toList();
-        } catch (IOException e) {
-            throw CommandException.usage("--scram-file: cannot read " + scramFile + ": " + FileErrors.reason(e), e);
-        }
+        return ScramFile.read(scramFile);
     }
 
     private SettingsBackup readBackup() {
-        if (backupFile == null) {
+        if (backupFile.toString().equals(CommandKeys.NONE)) {
             return SettingsBackup.NONE;
         }
         SettingsBackup backup = JsonFile.read(backupFile, SettingsBackup.class, "backup-settings");
@@ -266,36 +294,22 @@ public final class RestoreClusterCommand extends ToolCommand {
 
     private void show(Proposal proposal, SettingsBackup backup) {
         Plan plan = proposal.plan();
-        output.print(COLUMNS, proposal.losses(), out());
+        output.print(COLUMNS, proposal.rows(), out());
         long bytes = plan.tiered().stream()
                 .mapToLong(partition -> partition.log().bytes())
                 .sum();
         err().println("the plan is to restore " + Formats.bytes(bytes) + " (topics: "
                 + plan.topics().size() + ", partitions: " + plan.partitions().size() + ", groups: "
-                + plan.groups().size() + ", ACLs: " + plan.acls().size() + ", quotas: "
+                + (plan.groups().size() + plan.shareGroups().size()) + ", ACLs: "
+                + plan.acls().size() + ", quotas: "
                 + plan.quotas().size() + ")");
-        err().println("lost: records that were never tiered, Kafka's internal topics, share groups, group settings,"
-                + " dynamic broker settings such as a default for min.insync.replicas, and "
-                + (backupFile == null
-                        ? "without --settings-backup all group offsets, ACLs, quotas, and topics that are compacted or not tiered"
-                        : "offsets and settings that changed after the backup of "
-                                + Instant.ofEpochMilli(backup.takenAtMs())));
-        err().println("a group without a saved position in a topic follows auto.offset.reset, and by default skips"
-                + " the restored records (docs/guides/restore.md#what-comes-back)");
+        err().println("lost: records that were never tiered, dynamic broker settings, and "
+                + (backup.equals(SettingsBackup.NONE)
+                        ? "without a backup all groups, ACLs, quotas, and topics that are compacted or not tiered"
+                        : "groups, offsets and settings that are newer than the backup of "
+                                + Formats.time(Instant.ofEpochMilli(backup.takenAtMs())))
+                + " (docs/guides/restore.md#what-comes-back)");
         proposal.notes().forEach(err()::println);
-        List<TopicPartition> unknownStarts = backup.unknownStarts(plan);
-        if (!unknownStarts.isEmpty()) {
-            err().warning("the backup may lack the log start offset of " + Formats.some(unknownStarts)
-                    + ", so a restored log can start too early, and bring back deleted records that are still in the"
-                    + " bucket (docs/guides/restore.md#choose-between-the-two-files)");
-        }
-        if (!proposal.gaps().isEmpty()) {
-            err().println("gaps at which a consumer by default skips to the end of the log: "
-                    + Formats.some(proposal.gaps()));
-        }
-        if (!proposal.missingStarts().isEmpty()) {
-            err().println("missing before the first readable segment: " + Formats.some(proposal.missingStarts()));
-        }
     }
 
     private void showNextSteps(Plan plan, List<Node> nodes) {
@@ -307,6 +321,7 @@ public final class RestoreClusterCommand extends ToolCommand {
                 err().println("  " + node.written(to, directory) + "/. to " + directory + " on node " + node.id());
             }
         }
-        err().next("start all nodes, keep clients away, and run 'shelfmark restore finish --from " + to + "'");
+        err().next("start all nodes, keep clients away, and run: shelfmark restore finish --from "
+                + Shell.quote(to.toString()));
     }
 }

@@ -1,37 +1,27 @@
 package dev.shelfmark.tool.restore.cluster;
 
 import com.google.common.collect.Lists;
-import dev.shelfmark.audit.status.ClusterStatus;
-import dev.shelfmark.audit.status.Problem;
-import dev.shelfmark.audit.status.StateMeaning;
 import dev.shelfmark.catalogue.CatalogueListener;
 import dev.shelfmark.catalogue.CatalogueSettings;
 import dev.shelfmark.catalogue.SegmentCatalogue;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.CatalogueStore;
-import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.StoreAdministration;
-import dev.shelfmark.store.cluster.BrokerRecord;
-import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.restore.files.Plan;
-import dev.shelfmark.tool.storage.reader.ReconstructedLog;
 import dev.shelfmark.tool.support.cli.StoreHandle;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.cli.Workers;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
-import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.time.Duration;
@@ -41,14 +31,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
 /**
- * The catalogue's side of a restore, which checks the lost cluster's rows and copies them to the new cluster's id.
+ * Copies the lost cluster's rows to the new cluster's id.
  * Because the two clusters have different ids and the lost one stays paused, an old broker that comes back cannot join
  * the new cluster, change its rows, or pause its tiered storage.
  */
@@ -57,7 +45,6 @@ public final class RowTransfer {
     private static final int THREADS = 4;
     private static final int EVENTS_PER_COMMIT = 1_000;
     private static final Duration COMMIT_LIMIT = Duration.ofMinutes(1);
-    private static final Duration ASK_EVERY = Duration.ofMillis(200);
 
     private final StoreAdministration administration;
     private final CatalogueStore store;
@@ -73,12 +60,6 @@ public final class RowTransfer {
         this.context = context;
     }
 
-    /** Returns a cluster's record, or fails. */
-    ClusterRecord cluster(String clusterId) {
-        store.verify();
-        return records.get(clusterId);
-    }
-
     /** Returns the record of a plan's new cluster, or fails. */
     public ClusterRecord newCluster(Plan plan) {
         store.verify();
@@ -86,75 +67,6 @@ public final class RowTransfer {
                 .orElseThrow(() -> CommandException.refused("the catalogue has no cluster " + plan.clusterId()
                         + ". If 'shelfmark restore cluster' was run again, use the directories of its last run;"
                         + " otherwise check that --config names the same database"));
-    }
-
-    /**
-     * Fails if the catalogue may be missing segments, because the new cluster would reuse their offsets for other
-     * records.
-     */
-    void requireComplete(ClusterRecord lost) {
-        boolean isRecovered = lost.state() == ClusterState.RECOVERING
-                && (lost.condition() == CatalogueCondition.RECOVERED
-                        || lost.condition() == CatalogueCondition.REPLACED);
-        if (lost.state() != ClusterState.READY && !isRecovered) {
-            throw CommandException.refused("cluster " + lost.clusterId() + " is " + StateMeaning.name(lost.state())
-                    + ", so its catalogue may lack segments. First run 'shelfmark repair' with --bucket until"
-                    + " it succeeds (docs/guides/restore.md)");
-        }
-        ClusterStatus status = ClusterStatus.read(administration, lost.clusterId(), context.now());
-        List<Problem> refusals = status.refusals().problemsOfCatalogue();
-        if (!refusals.isEmpty()) {
-            throw CommandException.refused(
-                    refusals.get(0).text()
-                            + "; if that broker is gone too, run 'shelfmark state forget-broker', then 'shelfmark repair' with the bucket");
-        }
-        if (!isRecovered) {
-            requireNoQuarantine(status);
-        }
-    }
-
-    private void requireNoQuarantine(ClusterStatus status) {
-        Optional<Problem> why = status.quarantines().problem(store.listing());
-        if (why.isPresent()) {
-            throw CommandException.refused(why.get().text() + ". The catalogue of cluster " + status.clusterId()
-                    + " may therefore lack segments. First set the cluster to recovering, and run 'shelfmark"
-                    + " repair' with --bucket until it succeeds (docs/guides/restore.md)");
-        }
-    }
-
-    /**
-     * Checks that no broker of the cluster is still running. We write a question into each broker's registration, which
-     * a running broker answers by overwriting it, and fail if any broker does so within {@code silence}.
-     */
-    void requireSilence(String clusterId, Duration silence) {
-        List<BrokerRecord> asked = registeredBrokers(clusterId);
-        if (asked.isEmpty()) {
-            return;
-        }
-        progress.line("waiting " + Formats.duration(silence.toMillis()) + " to see whether a broker of cluster "
-                + clusterId + " answers");
-        asked.forEach(broker -> store.putRegistration(
-                clusterId, broker.brokerId(), broker.registration().withQuestion("shelfmark restore")));
-        Deadline deadline = Deadline.in(silence);
-        do {
-            LockSupport.parkNanos(ASK_EVERY.toNanos());
-            context.requireRunning();
-            for (BrokerRecord broker : registeredBrokers(clusterId)) {
-                if (!broker.registration().isAsked()) {
-                    throw CommandException.refused(
-                            "cluster " + clusterId + " is still running: broker " + broker.brokerId()
-                                    + " answers as " + broker.registration().process()
-                                    + ". Two clusters would delete each other's segments; stop all its brokers first");
-                }
-            }
-        } while (!deadline.passed());
-    }
-
-    private List<BrokerRecord> registeredBrokers(String clusterId) {
-        return store.coordination(clusterId).stream()
-                .flatMap(found -> found.brokers().stream())
-                .filter(broker -> broker.registration().state() != BrokerRegistration.State.NONE)
-                .toList();
     }
 
     /** Fails if a cluster other than {@code owner} uses one of the plan's topics, as after an earlier restore. */
@@ -178,55 +90,6 @@ public final class RowTransfer {
         }
     }
 
-    /**
-     * Passes every partition of a cluster that is not being deleted to the planner. Only a few partitions' segments are
-     * in memory at a time.
-     */
-    void read(String clusterId, Planner planner) {
-        try (Workers workers = new Workers(THREADS, 4 * THREADS, context.stopped())) {
-            for (ListedPartition partition : store.listing().partitions(clusterId)) {
-                if (partition.deletion() == PartitionDeletion.NONE) {
-                    workers.start(() -> examine(partition.key(), planner), found -> {
-                        planner.add(partition, found.log());
-                        if (found.startHasExpired()) {
-                            planner.markExpired(partition.key());
-                        }
-                    });
-                    progress.showStatus(() -> "reading " + partition.key());
-                }
-            }
-            workers.finish();
-        }
-        progress.end();
-    }
-
-    /** A partition's log, and whether Kafka has deleted the records between its saved start and its present one. */
-    private record Examined(TieredLog log, boolean startHasExpired) {}
-
-    private Examined examine(PartitionKey key, Planner planner) {
-        TieredLog log = read(key, planner);
-        boolean expired = planner.startsLaterThanSaved(key, log)
-                && (ExpiredStart.isPlausible(log.lineage().segments(), planner.savedRetention(key), context.now())
-                        || wasDeleted(key, log.plan().start() - 1));
-        return new Examined(log, expired);
-    }
-
-    /**
-     * Whether the catalogue has a deleted segment that contains this offset. Kafka deletes a log from its start, so all
-     * lower offsets must have been deleted too, even if their rows have since been purged.
-     */
-    private boolean wasDeleted(PartitionKey key, long offset) {
-        for (CatalogueListing.Kept kept : CatalogueListing.Kept.values()) {
-            for (SegmentRecord row : store.listing().segments(key, kept)) {
-                boolean deletedAfterUpload = row.finishedVersion() != 0 && !row.finished();
-                if (deletedAfterUpload && row.startOffset() <= offset && offset <= row.endOffset()) {
-                    return true;
-                }
-            }
-        }
-        return false;
-    }
-
     /** Computes how much of a topic's tiered data would be deleted immediately if the change were applied. */
     public RetentionChange.Expiry forecast(String clusterId, RetentionChange change) {
         RetentionChange.Expiry total = RetentionChange.Expiry.NONE;
@@ -246,18 +109,6 @@ public final class RowTransfer {
                 .filter(row -> row.state() == SegmentState.COPY_SEGMENT_FINISHED)
                 .sorted(Comparator.comparingLong(SegmentRecord::startOffset))
                 .toList();
-    }
-
-    private TieredLog read(PartitionKey key, Planner planner) {
-        Map<UUID, SegmentRecord> rows = new HashMap<>();
-        PartitionSummary summary = store.read(key, new Selection.All(), row -> rows.put(row.segmentId(), row));
-        rows.values().removeIf(row -> !row.state().live());
-        if (rows.size() != summary.liveSegments()) {
-            throw CommandException.refused("the catalogue has " + rows.size() + " of the " + summary.liveSegments()
-                    + " segments of " + summary.topicName() + "-" + key.partition()
-                    + "; run 'shelfmark repair' with the bucket first");
-        }
-        return new TieredLog(summary, new ReconstructedLog(rows.values(), planner.logStart(key)));
     }
 
     /** Returns the copies that earlier restores of a cluster have made, and that never became ready. */
@@ -293,7 +144,7 @@ public final class RowTransfer {
      * Pauses tiered storage in the lost cluster, and registers the new one with the planned segments. The new cluster stays paused until
      * {@link #makeReady}.
      */
-    void handOver(ClusterRecord lost, Plan plan, Planner planner) {
+    void handOver(ClusterRecord lost, Plan plan, LostTopics topics) {
         put(
                 lost.clusterId(),
                 ClusterState.RECOVERING,
@@ -310,7 +161,7 @@ public final class RowTransfer {
                 new SegmentCatalogue(store, CatalogueSettings.defaults(), CatalogueListener.NONE, unused -> {});
         try (Workers workers = new Workers(THREADS, 4 * THREADS, context.stopped())) {
             for (Plan.Partition partition : plan.tiered()) {
-                workers.start(() -> copy(plan, partition, planner, catalogue), copied -> {
+                workers.start(() -> copy(plan, partition, topics, catalogue), copied -> {
                     if (!copied) {
                         throw CommandException.refused(
                                 partition.name() + " changed during the restore, so a broker may still run");
@@ -326,9 +177,10 @@ public final class RowTransfer {
     }
 
     /** Copies one partition's rows, and returns whether they match the plan. */
-    private boolean copy(Plan plan, Plan.Partition partition, Planner planner, SegmentCatalogue catalogue) {
+    private boolean copy(Plan plan, Plan.Partition partition, LostTopics topics, SegmentCatalogue catalogue) {
         UUID topicId = TextualId.parse(partition.topicId());
-        TieredLog log = read(new PartitionKey(plan.lostClusterId(), topicId, partition.number()), planner);
+        PartitionKey lostKey = new PartitionKey(plan.lostClusterId(), topicId, partition.number());
+        TieredLog log = TieredLog.read(store, lostKey, topics.logStart(lostKey));
         List<MetadataEvent> events = new ArrayList<>();
         for (SegmentRecord row : log.lineage().segments()) {
             events.add(new MetadataEvent.AddSegment(

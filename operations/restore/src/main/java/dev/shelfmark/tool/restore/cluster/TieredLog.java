@@ -1,11 +1,18 @@
 package dev.shelfmark.tool.restore.cluster;
 
+import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.Selection;
 import dev.shelfmark.tool.restore.files.Plan;
 import dev.shelfmark.tool.storage.reader.ReconstructedLog;
+import dev.shelfmark.tool.support.failure.CommandException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.UUID;
 
 /** What the catalogue knows about a lost partition: its summary, and the log that its segments form. */
 record TieredLog(PartitionSummary summary, ReconstructedLog lineage) {
@@ -15,6 +22,23 @@ record TieredLog(PartitionSummary summary, ReconstructedLog lineage) {
      * never tiered, so that the same epoch and offset never refer to two different records.
      */
     private static final int EPOCH_MARGIN = 1_000;
+
+    /**
+     * Reads a partition's live segments.
+     *
+     * @param logStart records below this offset are known to be deleted
+     */
+    static TieredLog read(CatalogueStore store, PartitionKey key, long logStart) {
+        Map<UUID, SegmentRecord> rows = new HashMap<>();
+        PartitionSummary summary = store.read(key, new Selection.All(), row -> rows.put(row.segmentId(), row));
+        rows.values().removeIf(row -> !row.state().live());
+        if (rows.size() != summary.liveSegments()) {
+            throw CommandException.refused("the catalogue has " + rows.size() + " of the " + summary.liveSegments()
+                    + " segments of " + summary.topicName() + "-" + key.partition()
+                    + "; run 'shelfmark repair' with the bucket first");
+        }
+        return new TieredLog(summary, new ReconstructedLog(rows.values(), logStart));
+    }
 
     /** Returns the log that the new brokers start with. */
     Plan.Log plan() {

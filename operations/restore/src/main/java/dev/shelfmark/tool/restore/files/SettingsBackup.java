@@ -3,9 +3,6 @@ package dev.shelfmark.tool.restore.files;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.PatternType;
@@ -47,20 +44,6 @@ public record SettingsBackup(
         return " (topics: " + topics.size() + ", groups: " + (groups.size() + shareGroups.size()) + ", ACLs: "
                 + acls.size() + ", quotas: " + quotas.size()
                 + (unknown == 0 ? "" : ", partitions with unknown offsets: " + unknown) + ")";
-    }
-
-    /**
-     * Returns the partitions of a plan that this backup lists without any offset. The format cannot tell an unknown start
-     * from a log that starts at 0 and whose end is unknown, so such logs are included.
-     */
-    public List<TopicPartition> unknownStarts(Plan plan) {
-        Set<String> planned = plan.topics().stream().map(Plan.Topic::id).collect(Collectors.toSet());
-        return topics.stream()
-                .filter(topic -> planned.contains(topic.id()))
-                .flatMap(topic -> IntStream.range(0, topic.partitions().size())
-                        .filter(number -> topic.partitions().get(number).equals(Log.UNKNOWN))
-                        .mapToObj(number -> new TopicPartition(topic.name(), number)))
-                .toList();
     }
 
     /**

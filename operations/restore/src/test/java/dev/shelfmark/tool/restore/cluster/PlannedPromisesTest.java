@@ -47,7 +47,8 @@ class PlannedPromisesTest {
     /** The first offset of each partition's only segment, which has 100 records. */
     private final Map<Integer, Long> segments = new HashMap<>(Map.of(0, 0L));
 
-    private int brokers = 3;
+    private final List<Position> sharePositions = new ArrayList<>();
+    private final Set<String> shareGroups = new HashSet<>();
 
     private Proposal propose() {
         var topic = new SettingsBackup.Topic("orders", TextualId.of(ORDERS), 3, config, inherited, logs, records);
@@ -60,23 +61,29 @@ class PlannedPromisesTest {
                 List.of(),
                 List.of(),
                 Map.of("billing", positions),
-                Map.of(),
+                Map.of("workers", sharePositions),
                 Map.of());
         List<Node> nodes = new ArrayList<>(List.of(node("controller", 9, controllerFile)));
-        for (int id = 1; id <= brokers; id++) {
+        for (int id = 1; id <= 3; id++) {
             nodes.add(node("broker", id, brokerFile));
         }
-        Planner planner = new Planner(backup, nodes);
+        LostTopics lost = new LostTopics(backup, Instant.EPOCH);
         segments.forEach((partition, start) -> {
             SegmentRecord row = SegmentRecord.builder(UUID.randomUUID(), start, start + 99, LeaderEpochs.of(0, start))
                     .state(SegmentState.COPY_SEGMENT_FINISHED)
                     .build();
-            planner.add(
+            lost.add(
                     new ListedPartition(
                             new PartitionKey("lost", ORDERS, partition), "orders", 2, 1, PartitionDeletion.NONE),
-                    new TieredLog(PartitionSummary.NEW, new ReconstructedLog(List.of(row), 0)));
+                    new TieredLog(PartitionSummary.NEW, new ReconstructedLog(List.of(row), 0)),
+                    List::of);
         });
-        return planner.plan("lost", new TopicChoices(Set.of(), Set.of(), partitionCounts), Instant.EPOCH);
+        return Planner.propose(
+                "lost",
+                lost,
+                nodes,
+                new Choices(Set.of(), Set.of(), partitionCounts, shareGroups, Set.of()),
+                Instant.EPOCH);
     }
 
     private static Node node(String role, int id, Map<String, String> file) {
@@ -143,8 +150,8 @@ class PlannedPromisesTest {
         logs.set(0, Log.withoutEnd(0));
         segments.putAll(Map.of(0, 208L, 1, 104L));
 
-        assertThat(propose().missingStarts())
-                .containsExactly("orders-0 (offsets 0 to 207)", "orders-1 (offsets 0 to 103)");
+        assertThat(propose().decisions())
+                .anyMatch(stop -> stop.contains("orders-0 (offsets 0 to 207), orders-1 (offsets 0 to 103)"));
     }
 
     @Test
@@ -152,25 +159,52 @@ class PlannedPromisesTest {
         logs.set(0, new Log(50, 300));
         segments.clear();
         records.add(RECORD);
+        config.put("cleanup.policy", "compact");
         positions.add(at(0, 300));
 
-        assertThat(propose().missingStarts()).isEmpty();
+        assertThat(propose().decisions()).isEmpty();
         assertThat(propose().plan().groups().get("billing")).containsExactly(at(0, 50));
     }
 
     @Test
-    void aTieredTopicWithoutSegmentsHasANoteOfItsOwn() {
-        config.put("remote.storage.enable", "true");
-        segments.clear();
+    void aShareGroupContinuesAtItsOffsetAndBeginsANewPartitionAtItsStart() {
+        segments.put(1, 0L);
+        sharePositions.add(at(0, 17));
 
-        assertThat(propose().notes()).singleElement().asString().matches("tiered topics .*missing.*: orders");
+        assertThat(propose().plan().shareGroups()).isEqualTo(Map.of("workers", List.of(at(0, 17), at(1, 0))));
     }
 
     @Test
-    void aCompactedTopicWithOldSegmentsIsNoted() {
-        config.put("cleanup.policy", "compact");
+    void aShareGroupThatTheBackupLacksReceivesEveryRecord() {
+        shareGroups.add("mailers");
 
-        assertNote("compacted topics .*cleanup.policy=delete.*: orders");
+        assertThat(propose().plan().shareGroupSettings())
+                .isEqualTo(Map.of("mailers", Map.of("share.auto.offset.reset", "earliest")));
+    }
+
+    @Test
+    void aCompactedTopicGetsItsSavedRecordsAndNotItsOldSegments() {
+        config.put("cleanup.policy", "compact");
+        records.add(RECORD);
+
+        Proposal proposal = propose();
+
+        assertThat(proposal.decisions()).isEmpty();
+        assertThat(proposal.lastSegments()).isEmpty();
+        assertThat(proposal.plan().tiered()).isEmpty();
+        assertThat(proposal.plan().topics().get(0).records()).containsExactly(RECORD);
+        assertThat(plannedSettings())
+                .containsEntry("cleanup.policy", "compact")
+                .doesNotContainKey("remote.storage.enable");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', 50", "7, 7", "${env:COUNT}, 0"})
+    void theMetadataTopicsPartitionsComeFromTheBrokersFiles(String value, int planned) {
+        brokerFile.put("remote.log.metadata.manager.impl.prefix", "ours.");
+        brokerFile.put("ours.remote.log.metadata.topic.num.partitions", value);
+
+        assertThat(propose().plan().metadataTopicPartitions()).isEqualTo(planned);
     }
 
     @Test
@@ -181,32 +215,16 @@ class PlannedPromisesTest {
 
         controllerFile.put(MIN_ISR, "2");
         assertThat(plannedSettings()).doesNotContainKey(MIN_ISR);
-        assertThat(propose().notes()).isEmpty();
+        assertThat(propose().plan().minInSyncReplicas()).isZero();
     }
 
     @ParameterizedTest
     @CsvSource({"2, 1", "1, 2"})
-    void aDefaultThatFallsIsNoted(String saved, String inBrokersFiles) {
+    void theDefaultOfMinInSyncReplicasDoesNotFall(String saved, String inBrokersFiles) {
         config.put(MIN_ISR, saved);
         brokerFile.put(MIN_ISR, inBrokersFiles);
 
-        assertNote("min.insync.replicas=2.*: controller.properties");
-    }
-
-    @ParameterizedTest
-    @CsvSource({MIN_ISR, "message.timestamp.type"})
-    void aBackupOfAnEarlierVersionIsNotedEvenIfTheTopicHadOneValueOfItsOwn(String ownSetting) {
-        config.keySet().retainAll(Set.of(ownSetting));
-        inherited.clear();
-
-        assertNote("lacks .*min.insync.replicas.*: orders");
-    }
-
-    @Test
-    void tooFewBrokersForMinInSyncReplicasAreNoted() {
-        config.put(MIN_ISR, "2");
-        brokers = 1;
-
-        assertNote("acks=all.*: orders");
+        assertThat(propose().plan().minInSyncReplicas()).isEqualTo(2);
+        assertThat(plannedSettings()).containsEntry(MIN_ISR, saved);
     }
 }

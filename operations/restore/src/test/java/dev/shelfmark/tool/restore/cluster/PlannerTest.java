@@ -14,12 +14,9 @@ import dev.shelfmark.tool.restore.files.Plan;
 import dev.shelfmark.tool.restore.files.SettingsBackup;
 import dev.shelfmark.tool.storage.reader.ReconstructedLog;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -112,55 +109,60 @@ class PlannerTest {
     }
 
     /** Plans for six brokers in three racks, with a backup of "orders" and of a group at offset 500. */
-    private static Planner planner(Map<String, String> config) {
-        return planner(config, Set.of());
+    private static LostTopics backedUp(Map<String, String> config) {
+        return backedUp(config, Set.of());
     }
 
-    private static Planner planner(Map<String, String> config, Set<String> inherited) {
+    private static LostTopics backedUp(Map<String, String> config, Set<String> inherited) {
         var topic = new SettingsBackup.Topic(
                 "orders",
                 TextualId.of(ORDERS),
                 3,
                 config,
                 inherited,
-                Collections.nCopies(60, SettingsBackup.Log.UNKNOWN),
+                Collections.nCopies(60, new SettingsBackup.Log(0, 0)),
                 List.of());
         var groups = Map.of("readers", List.of(new SettingsBackup.Position("orders", 0, 500, 9, "")));
+        return new LostTopics(
+                new SettingsBackup(
+                        1, "lost", "", BACKUP_MS, List.of(topic), List.of(), List.of(), groups, Map.of(), Map.of()),
+                NOW);
+    }
+
+    private static Proposal propose(LostTopics lost, Choices choices, Instant now) {
         List<Node> brokers = IntStream.range(0, 6)
                 .mapToObj(id -> new Node(
                         "", Map.of("node.id", "" + id, "process.roles", "broker", "broker.rack", "rack-" + id / 2)))
                 .toList();
-        return new Planner(
-                new SettingsBackup(
-                        1, "lost", "", BACKUP_MS, List.of(topic), List.of(), List.of(), groups, Map.of(), Map.of()),
-                brokers);
+        return Planner.propose("lost", lost, brokers, choices, now);
     }
 
-    private static Plan plan(Planner planner, UUID topicId, long uploadedMs) {
-        return propose(planner, topicId, uploadedMs).plan();
+    private static Plan plan(LostTopics lost, UUID topicId, long uploadedMs) {
+        return propose(lost, topicId, uploadedMs).plan();
     }
 
-    private static Proposal propose(Planner planner, UUID topicId, long uploadedMs) {
-        add(planner, new PartitionKey("lost", topicId, 0), uploadedMs);
-        return planner.plan("lost", TopicChoices.NONE, NOW);
+    private static Proposal propose(LostTopics lost, UUID topicId, long uploadedMs) {
+        add(lost, new PartitionKey("lost", topicId, 0), uploadedMs);
+        return propose(lost, Choices.NONE, NOW);
     }
 
-    private static void add(Planner planner, PartitionKey key, long uploadedMs) {
-        planner.add(
+    private static void add(LostTopics lost, PartitionKey key, long uploadedMs) {
+        lost.add(
                 new ListedPartition(key, "orders", 2, 1, PartitionDeletion.NONE),
                 tiered(
                         0,
                         segment(0, 99, Map.of(0, 0L)).toBuilder()
                                 .eventTimestampMs(uploadedMs)
-                                .build()));
+                                .build()),
+                List::of);
     }
 
     @Test
     void nothingExpiresAtFirstAndSettingsThatKafkaWouldRefuseAreDropped() {
-        Planner planner = planner(Map.of(
+        LostTopics lost = backedUp(Map.of(
                 "retention.ms", "5", "message.format.version", "2.8", "segment.bytes", "100", "segment.ms", "7"));
 
-        Proposal proposal = propose(planner, ORDERS, 0);
+        Proposal proposal = propose(lost, ORDERS, 0);
         Plan.Topic topic = proposal.plan().topics().get(0);
 
         assertThat(topic.config())
@@ -183,7 +185,7 @@ class PlannerTest {
                 "retention.ms", "604800000");
 
         Plan.Topic topic =
-                plan(planner(saved, saved.keySet()), ORDERS, 0).topics().get(0);
+                plan(backedUp(saved, saved.keySet()), ORDERS, 0).topics().get(0);
 
         assertThat(topic.config())
                 .isEqualTo(Map.of(
@@ -206,7 +208,7 @@ class PlannerTest {
 
     @Test
     void replicasAreSpreadOverRacksAndBrokers() {
-        List<List<Integer>> replicas = plan(planner(Map.of()), ORDERS, 0).partitions().stream()
+        List<List<Integer>> replicas = plan(backedUp(Map.of()), ORDERS, 0).partitions().stream()
                 .map(Plan.Partition::replicas)
                 .toList();
 
@@ -219,63 +221,29 @@ class PlannerTest {
     }
 
     @Test
-    void ofTwoTopicsWithOneNameTheNewerComesBackAndIsReadFromItsBeginning() {
+    void aTopicThatWasCreatedAgainIsReadFromItsBeginning() {
         UUID other = new UUID(2, 2);
-        Plan createdAgain = plan(planner(Map.of()), other, BACKUP_MS + 1);
-        Plan leftOver = plan(planner(Map.of()), other, BACKUP_MS - 1);
+        LostTopics lost = backedUp(Map.of());
+        add(lost, new PartitionKey("lost", other, 0), BACKUP_MS + 1);
+        var choices = new Choices(Set.of(), Set.of(TextualId.of(other)), Map.of(), null, Set.of());
 
-        assertThat(createdAgain.topics()).map(Plan.Topic::id).containsExactly(TextualId.of(other));
-        assertThat(createdAgain.groups().get("readers"))
-                .containsExactly(new SettingsBackup.Position("orders", 0, 0, -1, ""));
-        assertThat(leftOver.topics()).map(Plan.Topic::id).containsExactly(TextualId.of(ORDERS));
-    }
+        Plan plan = propose(lost, choices, NOW).plan();
 
-    /** Only one partition of the newer topic has uploaded since the backup, and its highest one is far from the others. */
-    @Test
-    void thePlanIsTheSameInWhateverOrderThePartitionsAreListed() {
-        UUID newer = new UUID(2, 2);
-        Map<PartitionKey, Long> uploadedMs = Map.of(
-                new PartitionKey("lost", ORDERS, 0),
-                BACKUP_MS + 1,
-                new PartitionKey("lost", newer, 0),
-                BACKUP_MS - 1,
-                new PartitionKey("lost", newer, 1),
-                BACKUP_MS + 2,
-                new PartitionKey("lost", newer, 6),
-                BACKUP_MS - 2);
-        List<Map.Entry<PartitionKey, Long>> listed = new ArrayList<>(uploadedMs.entrySet());
-        listed.sort(Map.Entry.comparingByValue());
-        Set<List<Plan.Topic>> plans = new HashSet<>();
-
-        for (int seed = 0; seed < 20; seed++) {
-            Collections.shuffle(listed, new Random(seed));
-            Planner planner = planner(Map.of());
-            listed.forEach(partition -> add(planner, partition.getKey(), partition.getValue()));
-            plans.add(planner.plan("lost", TopicChoices.NONE, NOW).plan().topics());
-        }
-
-        assertThat(plans).hasSize(1);
-        assertThat(plans.iterator().next()).singleElement().satisfies(topic -> {
-            assertThat(topic.id()).isEqualTo(TextualId.of(newer));
-            assertThat(topic.partitions())
-                    .map(partition -> partition.log().end())
-                    .containsExactly(100L, 100L, 0L, 0L, 0L, 0L, 100L);
-        });
+        assertThat(plan.topics()).map(Plan.Topic::id).containsExactly(TextualId.of(other));
+        assertThat(plan.groups().get("readers")).containsExactly(new SettingsBackup.Position("orders", 0, 0, -1, ""));
     }
 
     @Test
     void groupBeyondTheLogEndContinuesWithTheFirstNewRecord() {
-        assertThat(plan(planner(Map.of()), ORDERS, 0).groups().get("readers"))
+        assertThat(plan(backedUp(Map.of()), ORDERS, 0).groups().get("readers"))
                 .startsWith(new SettingsBackup.Position("orders", 0, 100, -1, ""));
     }
 
     @Test
     void aSecondRestoreBeginsAboveTheProducerIdsOfTheFirst() {
-        long first =
-                planner(Map.of()).plan("lost", TopicChoices.NONE, NOW).plan().firstProducerId();
+        long first = propose(backedUp(Map.of()), Choices.NONE, NOW).plan().firstProducerId();
 
-        assertThat(planner(Map.of())
-                        .plan("lost", TopicChoices.NONE, NOW.plusSeconds(60))
+        assertThat(propose(backedUp(Map.of()), Choices.NONE, NOW.plusSeconds(60))
                         .plan()
                         .firstProducerId())
                 .isGreaterThan(first + 1_000_000);

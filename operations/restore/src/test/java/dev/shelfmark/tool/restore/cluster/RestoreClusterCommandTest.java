@@ -1,7 +1,6 @@
 package dev.shelfmark.tool.restore.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.catalogue.CatalogueListener;
 import dev.shelfmark.catalogue.CatalogueSettings;
@@ -20,17 +19,19 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.Refusal;
 import dev.shelfmark.tool.Shell;
-import dev.shelfmark.tool.backup.BackupSettingsCommand;
 import dev.shelfmark.tool.restore.files.JsonFile;
 import dev.shelfmark.tool.restore.files.Plan;
 import dev.shelfmark.tool.restore.files.SettingsBackup;
 import dev.shelfmark.tool.support.cli.ResultFile;
+import dev.shelfmark.tool.support.cluster.Actor;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -58,6 +59,7 @@ class RestoreClusterCommandTest {
             remote.log.metadata.manager.class.name=dev.shelfmark.CatalogueRemoteLogMetadataManager
             """;
 
+    private static final long BACKUP_MS = 1_000;
     private static final PartitionKey PAYMENTS = new PartitionKey(Shell.CLUSTER, new UUID(1, "payments".hashCode()), 0);
 
     private final Path directory;
@@ -65,6 +67,14 @@ class RestoreClusterCommandTest {
     private final Path jar;
     private final Path node;
     private final Path to;
+    private final Map<String, List<SettingsBackup.Position>> groups = new TreeMap<>();
+    private long revision = 1;
+    private int replicationFactor = 1;
+
+    /** Who changes the next segments, and when. */
+    private int actor = 1;
+
+    private long eventMs;
 
     RestoreClusterCommandTest(@TempDir Path directory) throws IOException {
         this.directory = directory;
@@ -73,7 +83,16 @@ class RestoreClusterCommandTest {
         node = Files.writeString(directory.resolve("node.properties"), NODE);
         to = Files.createDirectory(directory.resolve("restored"));
         shell.registered();
+        repairedAt(Shell.NOW);
         tier(Shell.CLUSTER, "orders", 0);
+    }
+
+    private void repairedAt(Instant time) {
+        setState(ClusterState.RECOVERING, CatalogueCondition.RECOVERED, time);
+    }
+
+    private void setState(ClusterState state, CatalogueCondition condition, Instant time) {
+        shell.cluster(new ClusterRecord(Shell.CLUSTER, state, ++revision, time, "ada", "", condition));
     }
 
     private void tier(String cluster, String topic, long start) {
@@ -100,7 +119,8 @@ class RestoreClusterCommandTest {
         events.add(new MetadataEvent.AddSegment(
                 change.apply(SegmentRecord.builder(id, start, start + 99, LeaderEpochs.of(0, start)))
                         .build()));
-        Stream.of(states).forEach(state -> events.add(new MetadataEvent.UpdateSegment(id, state, null, 1, 0)));
+        Stream.of(states)
+                .forEach(state -> events.add(new MetadataEvent.UpdateSegment(id, state, null, actor, eventMs)));
         new SegmentCatalogue(shell.store(), CatalogueSettings.defaults(), CatalogueListener.NONE, Runnable::run)
                 .writer()
                 .write(key, topic, events, Deadline.in(Duration.ofMinutes(1)));
@@ -109,9 +129,10 @@ class RestoreClusterCommandTest {
     private Shell.Result run(String... more) {
         var clusters = shell.provider.database.clusters();
         String[] files = to.toFile().list();
+        boolean hasBackup = Stream.of(more).anyMatch(option -> option.startsWith("--settings-backup"));
         Shell.Result result = shell.runConfigured(
                 List.of(
-                        "restore cluster",
+                        hasBackup ? "restore cluster" : "restore cluster --settings-backup=none",
                         "--cluster=" + Shell.CLUSTER,
                         "--kafka-home=" + directory,
                         "--nodes=" + node,
@@ -130,9 +151,8 @@ class RestoreClusterCommandTest {
         assertThat(result.err())
                 .contains(
                         "assuming replication factor 1",
-                        "share groups",
+                        "without a backup all groups",
                         "dynamic broker settings",
-                        "auto.offset.reset",
                         "nothing was changed");
     }
 
@@ -148,7 +168,7 @@ class RestoreClusterCommandTest {
         String authorizer = "authorizer.class.name=com.example.Authorizer\n";
         Files.writeString(node, NODE + authorizer);
         Path second = Files.writeString(directory.resolve("second.properties"), NODE + "node.id=2\n");
-        String[] options = {backup(Shell.CLUSTER), "--nodes=" + second};
+        String[] options = {backupOfPayments(), "--nodes=" + second};
         Path file = directory.resolve("settings.json");
         String withoutAcls = Files.readString(file);
         String withAcl = withoutAcls.replace("\"acls\":[]", """
@@ -234,30 +254,221 @@ class RestoreClusterCommandTest {
         assertThat(log).isNotEmptyFile();
     }
 
+    /** Expects a stop whose last line is this option, adds the option, and returns the plan. */
+    private Shell.Result followTheLastLine(String option, String reason, String... more) {
+        String stop = run(Stream.concat(Stream.of("--yes"), Stream.of(more)).toArray(String[]::new))
+                .exits(1)
+                .err();
+        assertThat(stop).containsIgnoringWhitespaces(reason).endsWith(" " + option + "\n");
+        return run(Stream.concat(Stream.of(option, "--output=json"), Stream.of(more))
+                        .toArray(String[]::new))
+                .exits(0);
+    }
+
     @Test
-    void leftoversOfATopicThatWasDeletedBeforeTheBackupAreLeftOut() throws IOException {
-        tier(Shell.CLUSTER, "payments", 0);
-        String backup = releasedBackupOfPayments();
+    void aReadyCatalogueMayBeAnOldCopy() {
+        String backup = backupOfPayments();
+        setState(ClusterState.READY, CatalogueCondition.RECOVERED, Shell.NOW);
 
-        Shell.Result result = run(backup).exits(0);
+        assertThat(run(backup).exits(1).err())
+                .containsSubsequence("1. ", "shelfmark state set", "2. ", "shelfmark repair", "--unknown-topics --yes");
+        run(backup, "--yes").exits(1);
+        run(backup, "--no-bucket-check").exits(0);
+    }
 
-        assertThat(result.out()).contains("payments").doesNotContain("orders");
-        assertThat(result.err()).containsPattern("deleted before the backup.*--include.*: orders");
-        assertThat(run(backup, "--include=orders").exits(0).out()).contains("orders");
+    @Test
+    void aRunningClusterIsNotAdvisedToPause() {
+        setState(ClusterState.READY, CatalogueCondition.ORDINARY, Shell.NOW);
+        String backup = backup(Shell.CLUSTER);
+
+        assertThat(run(backup).exits(1).err()).hasLineCount(1).contains("is still running");
+        run(backup, "--no-bucket-check", "--include=orders", "--partitions=orders=1")
+                .exits(0);
+    }
+
+    @Test
+    void aComparisonThatIsOlderThanTheBackupDoesNotCount() {
+        repairedAt(Instant.ofEpochMilli(BACKUP_MS - 1));
+
+        assertThat(run(backupOfPayments()).exits(1).err()).contains("shelfmark repair");
+    }
+
+    @Test
+    void aTopicThatPredatesTheBackupButIsNotInItNeedsADecision() {
+        String id = uploadedAt("invoices", BACKUP_MS - 1);
+        String backup = backupOfPayments();
+
+        assertThat(followTheLastLine("--exclude=" + id, "invoices (" + id + ")", backup)
+                        .values("topic"))
+                .containsOnly("orders", "payments");
+        assertThat(run(backup, "--include=invoices", "--partitions=invoices=1")
+                        .exits(0)
+                        .out())
+                .contains("invoices");
         assertThat(run(backup, "--include=odrers").exits(2).err()).contains("--include", "odrers");
     }
 
     @Test
-    void aTopicThatHasGrownSinceTheBackupIsNamedAndItsPartitionsCanBeGiven() throws IOException {
-        tier(Shell.CLUSTER, "payments", 2, 0);
-        String backup = releasedBackupOfPayments();
+    void anotherClustersNewerTopicDoesNotReplaceTheSavedOne() {
+        uploadedAt("orders", BACKUP_MS - 1, BACKUP_MS + 1);
 
-        assertThat(run(backup).exits(0).err()).contains("partitions: 3").containsPattern("--partitions.*: payments");
-        assertThat(run(backup, "--partitions=payments=4").exits(0).err())
-                .contains("partitions: 4")
-                .doesNotContain("--partitions");
+        assertThat(run(backupOfPayments(), "--output=json").exits(0).values("topicId"))
+                .containsOnly(idOf("orders"), idOf("payments"));
+    }
+
+    @Test
+    void aNamesakeThatBeganAfterTheBackupMayBeASuccessorOrAnotherClusters() {
+        String id = uploadedAt("orders", BACKUP_MS + 1);
+        String backup = backupOfPayments();
+
+        assertThat(followTheLastLine("--exclude=" + id, "orders (" + id + ")", backup)
+                        .values("topicId"))
+                .contains(idOf("orders"));
+        assertThat(run(backup, "--include=" + id, "--partitions=orders=1", "--output=json")
+                        .exits(0)
+                        .values("topicId"))
+                .containsOnly(id, idOf("payments"));
+    }
+
+    @Test
+    void aNewTopicIsOursUnlessTheBucketIsShared() {
+        String id = uploadedAt("refunds", BACKUP_MS + 1);
+        String backup = backupOfPayments();
+        followTheLastLine("--partitions=refunds=1", "refunds=1", backup);
+
+        uploadedAt("orders", BACKUP_MS - 1, BACKUP_MS + 1);
+        followTheLastLine("--exclude=" + id, "refunds (" + id + ")", backup);
+    }
+
+    @Test
+    void withoutABackupTheNewerNamesakeComesBackUnlessBothUploadedAtOnce() {
+        String newer = uploadedAt("orders", 10, 20);
+        assertThat(run("--output=json").exits(0).values("topicId")).containsOnly(newer);
+
+        String meanwhile = uploadedAt("orders", 15);
+        assertThat(run().exits(1).err()).contains(newer, meanwhile);
+        assertThat(run("--include=" + meanwhile, "--output=json").exits(0).values("topicId"))
+                .containsOnly(meanwhile);
+    }
+
+    /** Tiers a further topic, with one segment for each time, and returns its id. */
+    private String uploadedAt(String topic, long... timesMs) {
+        var key = new PartitionKey(Shell.CLUSTER, new UUID(2, Arrays.hashCode(timesMs) + topic.hashCode()), 0);
+        for (int i = 0; i < timesMs.length; i++) {
+            eventMs = timesMs[i];
+            tier(key, topic, 100L * i, row -> row, SegmentState.COPY_SEGMENT_FINISHED);
+        }
+        return TextualId.of(key.topicId());
+    }
+
+    private static String idOf(String topic) {
+        return TextualId.of(new UUID(1, topic.hashCode()));
+    }
+
+    @Test
+    void aCompactedTopicKeepsItsSegmentsOnlyIfTheyAreNewerThanTheBackup() {
+        tier(Shell.CLUSTER, "payments", 0);
+        String backup = backupOfPayments(Map.of("cleanup.policy", "compact"), new SettingsBackup.Log(0, 150));
+        assertThat(run(backup, "--output=json").exits(0).values("segments")).containsExactly("1", "0");
+        assertThat(run(backup, "--include=payments", "--output=json").exits(0).values("segments"))
+                .containsExactly("1", "1");
+
+        eventMs = BACKUP_MS + 1;
+        tier(Shell.CLUSTER, "payments", 100);
+        assertThat(run(backup, "--output=json").exits(0).values("segments")).containsExactly("1", "2");
+    }
+
+    @Test
+    void anEmptyPartitionStopsThePlanOnlyIfTheBackupShowsThatItWasTiered() {
+        Map<String, String> tiered = Map.of("remote.storage.enable", "true");
+        run(backupOfPayments(tiered, new SettingsBackup.Log(0, 420))).exits(0);
+
+        var log = new SettingsBackup.Log(0, 420, 416);
+        assertThat(followTheLastLine(
+                                "--accept-later-start", "payments-0 (offsets 0 to 415)", backupOfPayments(tiered, log))
+                        .values("nextOffset"))
+                .containsExactly("100", "416");
+        run(backupOfPayments(Map.of("retention.ms", "3600000"), log)).exits(0);
+    }
+
+    @Test
+    void anEmptyPartitionStopsThePlanIfItsRowsWereRetiredAndNotIfTheyExpired() {
+        SegmentState[] ended = {
+            SegmentState.COPY_SEGMENT_FINISHED,
+            SegmentState.DELETE_SEGMENT_STARTED,
+            SegmentState.DELETE_SEGMENT_FINISHED
+        };
+        tier(PAYMENTS, "payments", 0, row -> row, ended);
+        run().exits(0);
+        run(backupOfPayments(new SettingsBackup.Log(0, 120, 100))).exits(0);
+
+        actor = Actor.REPAIR;
+        tier(PAYMENTS, "payments", 100, row -> row, ended);
+        followTheLastLine("--accept-later-start", "payments-0 (offsets 100 to 199)");
+        run(backupOfPayments(new SettingsBackup.Log(0, 120))).exits(1);
+    }
+
+    @Test
+    void lastSegmentsThatTheBackupSawAreMissed() {
+        tier(Shell.CLUSTER, "payments", 0);
+
+        followTheLastLine(
+                "--accept-gaps",
+                "payments-0 (offsets 100 to 299)",
+                backupOfPayments(new SettingsBackup.Log(0, 320, 300)));
+    }
+
+    @Test
+    void theGroupsBeforeAGapAreNamed() {
+        tier(Shell.CLUSTER, "orders", 200);
+        groups.put("slow", List.of(new SettingsBackup.Position("orders", 0, 99, -1, "")));
+        groups.put("quick", List.of(new SettingsBackup.Position("orders", 0, 200, -1, "")));
+
+        followTheLastLine("--accept-gaps", "skip to the end of the log: slow (", backupOfPayments());
+    }
+
+    @Test
+    void tooFewBrokersStopThePlan() {
+        replicationFactor = 3;
+
+        followTheLastLine("--accept-fewer-replicas", "payments (3)", backupOfPayments());
+    }
+
+    @Test
+    void aTopicThatHasGrownSinceTheBackupNeedsItsNumberOfPartitions() {
+        tier(Shell.CLUSTER, "payments", 2, 0);
+        String backup = backupOfPayments();
+
+        followTheLastLine("--partitions=payments=3", "at least this many partitions", backup);
+        assertThat(run(backup, "--partitions=payments=4").exits(0).err()).contains("partitions: 5");
         assertThat(run(backup, "--partitions=payments=2").exits(2).err()).contains("at least 3");
         assertThat(run(backup, "--partitions=paymnets=4").exits(2).err()).contains("paymnets");
+    }
+
+    @Test
+    void aBackupOfFormat2NeedsTheNamesOfTheShareGroups() throws IOException {
+        tier(Shell.CLUSTER, "payments", 0);
+
+        followTheLastLine("--share-groups=none", "no share groups", releasedBackupOfPayments(), "--exclude=orders");
+    }
+
+    @Test
+    void aBadLineOfTheScramFileIsNamedInThePreview() throws IOException {
+        Path users = Files.write(
+                directory.resolve("users"),
+                List.of("SCRAM-SHA-256=[name=ada,password=first]", "", "SCRAM-SHA-256=[name=bob,pasword=second]"));
+
+        assertThat(run(backupOfPayments(), "--scram-file=" + users).exits(2).err())
+                .contains("line 3 of " + users)
+                .doesNotContain("second");
+    }
+
+    @Test
+    void aClusterThatIsTooLargeIsRefusedInThePreview() {
+        assertThat(run(backupOfPayments(), "--partitions=payments=100000,orders=20000", "--columns=topic")
+                        .exits(1)
+                        .err())
+                .containsIgnoringWhitespaces("limit is 8,388,608");
     }
 
     /** Two partitions, in the released format, saved after the last upload. */
@@ -316,9 +527,9 @@ class RestoreClusterCommandTest {
 
     @Test
     void catalogueWithAnUnfinishedRepairIsRefused() {
-        shell.registered(ClusterState.RECOVERING);
+        setState(ClusterState.RECOVERING, CatalogueCondition.RECOVERY_UNFINISHED, Shell.NOW);
 
-        assertThat(run("--yes").exits(1).err()).contains("may lack segments");
+        assertThat(run("--yes", "--no-bucket-check").exits(1).err()).contains("may lack segments");
     }
 
     @Test
@@ -344,8 +555,7 @@ class RestoreClusterCommandTest {
     void gapIsRefusedUnlessAccepted() {
         tier(Shell.CLUSTER, "orders", 200);
 
-        assertThat(run("--yes").exits(1).err()).contains("orders-0 (offsets 100 to 199)", "auto.offset.reset=none");
-        assertThat(run("--accept-gaps").exits(0).err()).contains("skips to the end of the log");
+        followTheLastLine("--accept-gaps", "orders-0 (offsets 100 to 199)");
     }
 
     @Test
@@ -355,28 +565,23 @@ class RestoreClusterCommandTest {
 
         Shell.Result refused = run(backup, "--yes", "--output=json").exits(1);
 
-        assertThat(refused.err()).contains("payments-0 (offsets 0 to 499)");
+        assertThat(refused.err()).containsIgnoringWhitespaces("payments-0 (offsets 0 to 499)");
         assertThat(refused.out()).containsIgnoringWhitespaces("\"lostAtLeast\": 500");
         run(backup, "--accept-later-start").exits(0);
         run(backupOfPayments(new SettingsBackup.Log(550, 600))).exits(0);
-        run(backupOfPayments(SettingsBackup.Log.UNKNOWN)).exits(1);
-        run(backupOfPayments(SettingsBackup.Log.UNKNOWN), "--accept-later-start")
+        run(backupOfPayments(SettingsBackup.Log.UNKNOWN), "--include=payments").exits(1);
+        run(backupOfPayments(SettingsBackup.Log.UNKNOWN), "--include=payments", "--accept-later-start")
                 .exits(0);
     }
 
     @Test
-    void thePlanWarnsOfTheLogStartsThatTheBackupLacks() {
+    void anUnknownLogStartStopsThePlanOnlyIfTheLogHasSegments() {
+        run(backupOfPayments(SettingsBackup.Log.UNKNOWN)).exits(0);
         tier(Shell.CLUSTER, "payments", 0);
-        String backup = backupOfPayments(
-                SettingsBackup.Log.UNKNOWN, SettingsBackup.Log.withoutEnd(5), new SettingsBackup.Log(0, 0));
 
-        assertThat(run(backup).exits(0).warnings())
-                .filteredOn(warning -> warning.contains("payments"))
-                .singleElement()
-                .asString()
-                .contains("log start offset of payments-0, so");
-        assertThat(run(backup, "--exclude=payments").exits(0).warnings())
-                .noneMatch(warning -> warning.contains("payments"));
+        followTheLastLine(
+                "--include=payments", "lack a log start offset", backupOfPayments(SettingsBackup.Log.UNKNOWN));
+        run(backupOfPayments(SettingsBackup.Log.withoutEnd(5))).exits(0);
     }
 
     @ParameterizedTest
@@ -431,7 +636,8 @@ class RestoreClusterCommandTest {
                 .exits(exit);
 
         assertThat(result.err()).contains(exit == 0 ? "have expired: payments-0" : "--accept-later-start");
-        run(backupOfPayments(Map.of(key, limit), SettingsBackup.Log.UNKNOWN)).exits(exit);
+        run(backupOfPayments(Map.of(key, limit), SettingsBackup.Log.UNKNOWN), "--include=payments")
+                .exits(exit);
     }
 
     @Test
@@ -443,17 +649,30 @@ class RestoreClusterCommandTest {
         Shell.Result accepted = run(backup, "--accept-gaps", "--output=json").exits(0);
 
         assertThat(accepted.out()).containsIgnoringWhitespaces("\"lostAtLeast\": 321");
-        assertThat(accepted.err()).contains("have no readable segment: payments-1");
         run(backup, "--accept-later-start").exits(1);
+    }
+
+    private String backupOfPayments() {
+        return backupOfPayments(new SettingsBackup.Log(0, 0));
     }
 
     private String backupOfPayments(SettingsBackup.Log... logs) {
         return backupOfPayments(Map.of(), logs);
     }
 
+    /** Saves "payments" as described, and "orders" with its one segment. */
     private String backupOfPayments(Map<String, String> config, SettingsBackup.Log... logs) {
-        String id = TextualId.of(new UUID(1, "payments".hashCode()));
-        var topic = new SettingsBackup.Topic("payments", id, 1, config, Set.of(), List.of(logs), List.of());
+        var topics = List.of(
+                new SettingsBackup.Topic(
+                        "orders",
+                        idOf("orders"),
+                        1,
+                        Map.of(),
+                        Set.of(),
+                        List.of(new SettingsBackup.Log(0, 100)),
+                        List.of()),
+                new SettingsBackup.Topic(
+                        "payments", idOf("payments"), replicationFactor, config, Set.of(), List.of(logs), List.of()));
         Path file = directory.resolve("settings.json");
         JsonFile.write(
                 new ResultFile("--file", file),
@@ -461,11 +680,11 @@ class RestoreClusterCommandTest {
                         JsonFile.VERSION,
                         Shell.CLUSTER,
                         "",
-                        0,
-                        List.of(topic),
+                        BACKUP_MS,
+                        topics,
                         List.of(),
                         List.of(),
-                        Map.of(),
+                        groups,
                         Map.of(),
                         Map.of()));
         return "--settings-backup=" + file;
@@ -501,21 +720,9 @@ class RestoreClusterCommandTest {
         assertThat(run("--yes", "--settings-backup=" + file).err()).contains("writing the nodes' directories");
     }
 
-    /** Containers format empty disks with the cluster id that they are configured with. */
-    @Test
-    void theBackupOfAClusterThatWasFormattedAgainReplacesNoEarlierOne() {
-        Path file = directory.resolve("settings.json");
-        JsonFile.write(new ResultFile("--file", file), saved("old:9092", "first", "second"));
-
-        BackupSettingsCommand.requireReplaceable(file, saved("old:9092", "second", "third"));
-        assertThatThrownBy(() -> BackupSettingsCommand.requireReplaceable(file, saved("old:9092", "third")))
-                .hasMessageContaining("none of the topics");
-    }
-
-    private static SettingsBackup saved(String address, String... topicIds) {
-        var topics = Stream.of(topicIds)
-                .map(id -> new SettingsBackup.Topic("orders", id, 1, Map.of(), Set.of(), List.of(), List.of()))
-                .toList();
+    private static SettingsBackup saved(String address) {
+        var topics = List.of(new SettingsBackup.Topic(
+                "orders", idOf("orders"), 1, Map.of(), Set.of(), List.of(new SettingsBackup.Log(0, 100)), List.of()));
         return new SettingsBackup(
                 JsonFile.VERSION,
                 Shell.CLUSTER,

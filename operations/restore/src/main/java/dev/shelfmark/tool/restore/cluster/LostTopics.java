@@ -1,0 +1,57 @@
+package dev.shelfmark.tool.restore.cluster;
+
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.admin.ListedPartition;
+import dev.shelfmark.tool.restore.files.SettingsBackup;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/** The topics of the backup, joined by their ids with the partitions of the catalogue. Thread-safe. */
+final class LostTopics {
+    private final SettingsBackup backup;
+    private final Instant now;
+    private final Map<String, LostTopic> byId = new ConcurrentHashMap<>();
+
+    LostTopics(SettingsBackup backup, Instant now) {
+        this.backup = backup;
+        this.now = now;
+        for (SettingsBackup.Topic topic : backup.topics()) {
+            byId.put(topic.id(), new LostTopic(topic.id(), topic.name(), topic, backup.takenAtMs(), now));
+        }
+    }
+
+    SettingsBackup backup() {
+        return backup;
+    }
+
+    boolean hasBackup() {
+        return !backup.equals(SettingsBackup.NONE);
+    }
+
+    /** Returns the saved log start offset of a partition, or 0. */
+    long logStart(PartitionKey key) {
+        LostTopic topic = byId.get(TextualId.of(key.topicId()));
+        return topic == null ? 0 : topic.savedLog(key.partition()).start();
+    }
+
+    /** Adds a partition that was found in the catalogue. */
+    void add(ListedPartition partition, TieredLog log, Supplier<List<SegmentRecord>> allRows) {
+        byId.computeIfAbsent(
+                        TextualId.of(partition.key().topicId()),
+                        id -> new LostTopic(id, partition.topicName(), null, backup.takenAtMs(), now))
+                .add(partition.key().partition(), log, allRows);
+    }
+
+    /** Returns the topics in the order of their ids. */
+    List<LostTopic> all() {
+        return byId.values().stream()
+                .sorted(Comparator.comparing(topic -> topic.id))
+                .toList();
+    }
+}
