@@ -179,6 +179,7 @@ public final class RestoreClusterCommand extends ToolCommand {
     @Override
     protected void run() {
         output.require(COLUMNS);
+        RowTransfer rows = new RowTransfer(target(), context(), progress());
         ClusterRestore.Request request = readRequest();
         LostCatalogue lost = new LostCatalogue(target(), clusterId, context(), progress());
         // The refusal of a catalogue advises a pause, which nobody must apply to a running cluster.
@@ -189,8 +190,7 @@ public final class RestoreClusterCommand extends ToolCommand {
             lost.requireSilence(silence);
         }
         lost.requireComplete(request.backup(), noBucketCheck, bucketOf(request.nodes()));
-        ClusterRestore restore =
-                ClusterRestore.plan(lost, new RowTransfer(target(), context(), progress()), request, context());
+        ClusterRestore restore = ClusterRestore.plan(lost, rows, request, context());
         show(restore.proposal(), request.backup());
         restore.earlierCopies()
                 .forEach(copy -> err().println("this replaces the unfinished restore " + copy.clusterId()
