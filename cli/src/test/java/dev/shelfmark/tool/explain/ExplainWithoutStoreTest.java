@@ -133,7 +133,7 @@ final class ExplainWithoutStoreTest {
         log(200, MIB);
         shell.brokers.retentionMs = 50 * HOUR;
 
-        assertThat(explain()).contains("NOT_EXAMINED: the topic __remote_log_metadata deletes old records");
+        assertThat(explain(1)).contains("NOT_EXAMINED: the topic __remote_log_metadata deletes old records");
     }
 
     @Test
@@ -147,7 +147,7 @@ final class ExplainWithoutStoreTest {
         assertThat(run().exits(1).err()).contains("add --config to read its catalogue", "replication.factor");
 
         log(0, MIB, "remote.storage.enable=false");
-        assertThat(explain()).contains("OFF: remote.storage.enable is false", "remote.log.storage.system.enable=true");
+        assertThat(explain(1)).contains("OFF: remote.storage.enable is false", "remote.log.storage.system.enable=true");
     }
 
     private Result run() {
@@ -159,7 +159,11 @@ final class ExplainWithoutStoreTest {
     }
 
     private String explain() {
-        return run().exits(0).out().replaceAll("\\s+", " ").strip();
+return explain(0);
+}
+
+private String explain(int exit) {
+return run().exits(exit).out().replaceAll("\\s+", " ").strip();
     }
 
     private void log(long localStart, long bytes, String... settings) {

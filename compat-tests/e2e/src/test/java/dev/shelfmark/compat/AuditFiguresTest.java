@@ -111,12 +111,12 @@ final class AuditFiguresTest {
         String topics =
                 "topics --columns topic,segments,bytes,storedBytes,costPerMonth --price 1073741824 --layout aiven --bucket "
                         + directory.resolve("bucket");
-        all.assertThat(csv(topics)).containsExactly("orders,2,800,200,200.00", "gone,0,0,0,0.00");
+        all.assertThat(csv(topics)).containsExactly("orders,2,800,200,200.0", "gone,0,0,0,0.0");
         for (String filter :
                 List.of("--partition 0", "--older-than 7d", "--since 1h", "--state delete_segment_started")) {
             all.assertThat(csv(topics + " --topic orders " + filter))
                     .as(filter)
-                    .containsExactly("orders,1,400,100,100.00");
+                    .containsExactly("orders,1,400,100,100.0");
         }
         all.assertThat(query("select concat_ws(',', topic, segments, bytes) from shelfmark_audit.topics"))
                 .containsExactlyInAnyOrder("orders,2,800", "gone,0,0");

@@ -87,7 +87,11 @@ public final class DumpCommand extends InspectCommand {
                     "only the topic's brokers know which records were deleted, so name them with --bootstrap-server HOST:PORT. To print every record that the segments hold, give --bootstrap-server none");
         }
         List<ListedPartition> partitions = partitionsOfOneTopic(catalogue);
-        RecordPrinter printer = new RecordPrinter(out(), encoding);
+        String clusterId = partitions.get(0).key().clusterId();
+if (brokers != null && !brokers.clusterId().equals(clusterId)) {
+throw CommandException.usage("the topic is in cluster " + clusterId + ", so name that cluster's brokers with --bootstrap-server, or give --bootstrap-server none");
+}
+RecordPrinter printer = new RecordPrinter(out(), encoding);
         try (RemoteStorage storage = plugin.open()) {
             TopicDump dump = new TopicDump(catalogue.listing(), storage, selection, printer, context(), this::warn);
             if (brokers == null) {

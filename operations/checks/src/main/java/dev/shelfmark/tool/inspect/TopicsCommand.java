@@ -5,6 +5,8 @@ import dev.shelfmark.audit.Partition;
 import dev.shelfmark.audit.PartitionTotals;
 import dev.shelfmark.audit.Topic;
 import dev.shelfmark.audit.Totals;
+import dev.shelfmark.tool.inspect.age.OldRecordOptions;
+import dev.shelfmark.tool.inspect.age.OldRecordSearch;
 import dev.shelfmark.tool.storage.bucket.Bucket;
 import dev.shelfmark.tool.storage.bucket.BucketOptions;
 import dev.shelfmark.tool.support.console.Column;
@@ -24,6 +26,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -37,10 +40,11 @@ import picocli.CommandLine.Option;
 @Command(
         name = "topics",
         description = {
-            "Lists the tiered topics with their number of finished segments, size, oldest records"
+            "Lists the tiered topics with their number of finished segments, size"
                     + " and growth. If a topic was deleted and recreated, each topic id has a row of its own.",
             "SIZE is the size of Kafka's log segments. STORED, which needs --stored-size, is the"
                     + " size of their objects including indexes and compression. The filters apply to all figures.",
+            "A segment ends at the timestamp of its newest record, shown as a day in UTC. It can hold much older records, so use --any-older-than to find out whether old records are gone.",
             "If no store is configured, the command reads __remote_log_metadata from the brokers, so"
                     + " it also works on a cluster without Shelfmark.",
             "With a store, it needs the auditor's privileges. If it can reach the brokers, it also"
@@ -49,7 +53,10 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Example: what do the payment topics cost?",
-            "  shelfmark topics --topic 'payments*' --stored-size metadata --price 0.023"
+            "  shelfmark topics --topic 'payments*' --stored-size metadata --price 0.023",
+            "",
+            "Example: is any record of orders older than 90 days?",
+            "  shelfmark topics --topic orders --any-older-than 90d --read-data"
         })
 public final class TopicsCommand extends InspectCommand {
 
@@ -66,11 +73,13 @@ public final class TopicsCommand extends InspectCommand {
             Column.of("segments", row -> row.totals.segments(), Form.COUNT),
             Column.titled("bytes", "SIZE", row -> row.totals.bytes(), Form.BYTES),
             Column.titled("storedBytes", "STORED", Row::storedBytes, Form.BYTES),
-            Column.titled("costPerMonth", "COST", Row::cost),
+            Column.titled("costPerMonth", "COST/MONTH", Row::cost),
             Column.of("startOffset", row -> row.ifByPartition(row.totals.startOffset()), Form.WIDE),
             Column.of("endOffset", row -> row.ifByPartition(row.totals.endOffset()), Form.WIDE),
-            Column.of("oldest", row -> row.totals.oldest().orElse(null), Form.DATE),
-            Column.of("newest", row -> row.totals.newest().orElse(null), Form.DATE, Form.WIDE),
+            Column.titled(
+                    "oldest", "OLDEST SEGMENT ENDS", row -> row.totals.oldest().orElse(null), Form.DATE),
+            Column.titled(
+                    "newest", "NEWEST SEGMENT ENDS", row -> row.totals.newest().orElse(null), Form.DATE, Form.WIDE),
             Column.titled("newBytes", "NEW IN 24H", row -> row.totals.newBytes(), Form.BYTES),
             Column.of("status", Row::status));
 
@@ -101,6 +110,9 @@ public final class TopicsCommand extends InspectCommand {
     private final SegmentOptions segments = new SegmentOptions();
 
     @Mixin
+    private final OldRecordOptions oldRecords = new OldRecordOptions();
+
+    @Mixin
     private final BucketOptions bucket = new BucketOptions();
 
     @Mixin
@@ -113,6 +125,10 @@ public final class TopicsCommand extends InspectCommand {
 
     @Override
     protected void run(CatalogueReader reader) {
+        if (oldRecords.isAsked()) {
+            searchOldRecords(reader);
+            return;
+        }
         if (price != null && !(price >= 0 && Double.isFinite(price))) {
             throw CommandException.usage("--price must be 0 or more");
         }
@@ -130,13 +146,45 @@ public final class TopicsCommand extends InspectCommand {
         } else if (storedSize == SizeSource.METADATA) {
             printWithCustomMetadata(reader, selected);
         } else {
-            output.print(COLUMNS, rows(reader, catalogue(reader).topics(selected)), out());
+            print(rows(reader, catalogue(reader).topics(selected)));
         }
+    }
+
+    private void searchOldRecords(CatalogueReader reader) {
+        if (segments.given() || storedSize != null || price != null) {
+            throw CommandException.usage(
+                    "--any-older-than examines every segment, so it cannot be combined with --state, --since, --until, --older-than, --stored-size or --price");
+        }
+        if (isAboutAnotherCluster()) {
+            bucket.ignoreFile();
+        }
+        OldRecordSearch search = new OldRecordSearch(oldRecords, reader, brokers(), context(), progress());
+        if (mayLackRows()) {
+            search.distrustRows();
+        }
+        exitWith(search.run(filter(), bucket, output, out()).code());
+    }
+
+    /** The total goes to the error stream, so that every row of an export is a topic or a partition. */
+    private void print(List<Row> rows) {
+        output.print(COLUMNS, rows, out());
+        if (price != null) {
+            List<Double> costs =
+                    rows.stream().map(Row::exactCost).filter(Objects::nonNull).toList();
+            String total = inCents(
+                            costs.stream().mapToDouble(Double::doubleValue).sum())
+                    .toPlainString();
+            err().println("total cost per month: " + (costs.size() == rows.size() ? total : "at least " + total));
+        }
+    }
+
+    private static BigDecimal inCents(double cost) {
+        return BigDecimal.valueOf(cost).setScale(2, RoundingMode.HALF_UP);
     }
 
     private void printWithCustomMetadata(CatalogueReader reader, Filter selected) {
         List<Row> rows = rows(reader, withStoredSizes(reader, selected, StoredSizes.FROM_CUSTOM_METADATA));
-        output.print(COLUMNS, rows, out());
+        print(rows);
         long unknown = rows.stream().filter(row -> row.storedBytes() == null).count();
         if (unknown > 0) {
             err().note("STORED is unknown in " + Formats.count(unknown, "row")
@@ -167,7 +215,7 @@ public final class TopicsCommand extends InspectCommand {
                     .filter(row -> !segments.given() && row.presence.equals(Optional.of(TopicStatus.Presence.GONE)))
                     .flatMap(row -> row.partitions.stream())
                     .forEach(each -> storedBytes.put(each.partition(), sizes.totalOf(each.partition())));
-            output.print(COLUMNS, rows, out());
+            print(rows);
             if (!withUnknownStoredSize.isEmpty()) {
                 err().warning("STORED is unknown for " + Formats.count(withUnknownStoredSize.size(), "partition")
                         + " without any object in " + opened
@@ -284,12 +332,18 @@ public final class TopicsCommand extends InspectCommand {
         }
 
         @Nullable
-        BigDecimal cost() {
+        Number cost() {
+            Double exact = exactCost();
+            return exact != null && output.isTable() ? inCents(exact) : exact;
+        }
+
+        @Nullable
+        Double exactCost() {
             Long billedBytes = asksForStoredSize() ? storedBytes() : Long.valueOf(totals.bytes());
             if (price == null || billedBytes == null) {
                 return null;
             }
-            return BigDecimal.valueOf(billedBytes / GIB * price).setScale(2, RoundingMode.HALF_UP);
+            return billedBytes / GIB * price;
         }
 
         @Nullable

@@ -76,6 +76,9 @@ record ReportPage(
         model.put("totals", totals());
         model.put("chart", chart());
         model.put("topics", biggestTopics());
+        model.put(
+                "severalClusters",
+                figures.topics().stream().map(Topic::cluster).distinct().count() > 1);
         model.put("omittedTopics", Math.max(0, figures.topics().size() - SHOWN_TOPICS));
         model.put("findings", findings.sections());
         model.put("data", figures.topics().stream().map(ReportPage::scriptData).toList());

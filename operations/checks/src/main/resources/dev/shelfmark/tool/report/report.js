@@ -12,6 +12,7 @@
 
   const count = (number, noun) => number.toLocaleString("en") + " " + noun + (number === 1 ? "" : "s");
   const name = row => row.topic + "-" + row.partition;
+  const SEVERAL_CLUSTERS = new Set(PARTITIONS.map(row => row.cluster)).size > 1;
   const orders = {
     name: () => 0,
     bytes: (a, b) => b.bytes - a.bytes,
@@ -76,7 +77,8 @@
   const item = row => {
     const li = document.createElement("li");
     li.tabIndex = -1;
-    const title = element("div", "name", name(row) + (row.deleted ? " (deleted)" : ""));
+    const title = element("div", "name", name(row) + (SEVERAL_CLUSTERS ? " in cluster " + row.cluster : "")
+      + (row.deleted ? " (deleted)" : ""));
     title.append(element("small", "", row.topicId));
     const map = document.createElement("div");
     const svg = document.createElementNS(SVG, "svg");

@@ -180,7 +180,18 @@ final class TablesTest {
                                 + " --layout aiven --price 1 --output csv --columns bytes,storedBytes,costPerMonth")
                         .out()
                         .lines())
-                .containsExactly("bytes,storedBytes,costPerMonth", "67108864,1024,0.00");
+                .containsExactly("bytes,storedBytes,costPerMonth", "67108864,1024," + 1024.0 / (1 << 30));
+        assertThat(result.err()).contains("total cost per month: at least 0.02");
+
+        // The other topics have no object in this bucket, which does not make them free.
+        Result all = shell.runConfigured("topics --price 1048576 --output json --bucket " + directory.resolve("bucket"))
+                .exits(1);
+        assertThat(all.values("costPerMonth")).containsExactlyInAnyOrder("1.0", "null", "null");
+        assertThat(all.err()).contains("STORED is unknown for", "total cost per month: at least 1.00");
+        assertThat(shell.runConfigured("topics --price 16 --topic sized")
+                        .exits(0)
+                        .err())
+                .contains("total cost per month: 1.00");
     }
 
     @Test

@@ -53,7 +53,7 @@ final class ExplainBrokerTest {
             ShelfmarkCommand.in(directory, single.catalogue().auditorSettings(), bootstrapServers);
 
             TieredTopic orders = written(cluster, TopicSpec.named("orders", 1).with("retention.ms", "604800000"), 200);
-            says("explain orders", "is not registered in this catalogue");
+            says("explain orders", "the cluster is not registered");
             single.catalogue().register(cluster.clusterId());
             cluster.writeCutoverMarker();
 

@@ -14,7 +14,8 @@ public enum ExitCode {
     STORE(3, "The store is unreachable, denies access, or has a schema that this release cannot use."),
     KAFKA(4, "The Kafka cluster is unreachable, denies access, or returned unreadable data."),
     INTERNAL(5, "An internal error occurred. Add --debug to see the stack trace."),
-    STORAGE(6, "The remote storage is unreachable or denies access.");
+    STORAGE(6, "The remote storage is unreachable or denies access."),
+    OLD_RECORDS(7, "'topics --any-older-than' has found a record that is older than the given time.");
 
     private final int code;
     private final String meaning;

@@ -148,6 +148,14 @@ public interface Brokers extends Leaders, AutoCloseable {
     long firstOffsetSince(TopicPartition partition, long timestampMs);
 
     /**
+     * Reads the records on a leader's disk, including aborted ones, and returns the first whose timestamp is before this time or
+     * missing. Needs Read on the topic.
+     *
+     * @param step runs before each fetch, and may throw to stop
+     */
+    Optional<DatedOffset> firstRecordBefore(PartitionLog log, long timestampMs, Runnable step);
+
+    /**
      * Asks a partition's leader to read the first tiered record since a time. The read occupies one of the threads
      * that consumers need, so callers should send one probe at a time, and skip any leader that
      * {@linkplain ReadProbe#mayOccupyLeader may still be busy} with an earlier one.

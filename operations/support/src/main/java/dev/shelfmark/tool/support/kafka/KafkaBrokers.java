@@ -6,6 +6,7 @@ import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
+import java.io.Writer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -176,6 +177,11 @@ public final class KafkaBrokers implements Brokers {
         return logs.firstRecordSince(partition, timestampMs)
                 .map(ListOffsetsResultInfo::offset)
                 .orElse(-1L);
+    }
+
+    @Override
+    public Optional<DatedOffset> firstRecordBefore(PartitionLog log, long timestampMs, Runnable step) {
+        return new LogScan(connection, STALL).firstBefore(log, timestampMs, step);
     }
 
     @Override

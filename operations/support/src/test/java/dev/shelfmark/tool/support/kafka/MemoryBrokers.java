@@ -1,6 +1,8 @@
 package dev.shelfmark.tool.support.kafka;
 
+import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.HashMultimap;
+import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.SetMultimap;
 import dev.shelfmark.kafka.KafkaMapping;
@@ -537,6 +539,19 @@ public final class MemoryBrokers implements Brokers {
         offsetLookups++;
         Map.Entry<Long, Long> first = offsetsByTimestamp.ceilingEntry(timestampMs);
         return first == null ? -1 : first.getValue();
+    }
+
+    /** The records on the leaders' disks, as far as a test cares about their timestamps. */
+    public final ListMultimap<TopicPartition, DatedOffset> localRecords = ArrayListMultimap.create();
+
+    @Override
+    public Optional<DatedOffset> firstRecordBefore(PartitionLog log, long timestampMs, Runnable step) {
+        if (denied.contains(AclOperation.READ)) {
+            throw CommandException.kafka("this login may not read " + log.partition(), null);
+        }
+        return localRecords.get(log.partition()).stream()
+                .filter(record -> record.timestampMs() < timestampMs)
+                .findFirst();
     }
 
     @Override
