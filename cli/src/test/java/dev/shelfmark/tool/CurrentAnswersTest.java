@@ -1,6 +1,5 @@
 package dev.shelfmark.tool;
 
-import dev.shelfmark.store.TextualId;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.storage.reader.TieredPartition;
@@ -92,8 +92,9 @@ final class CurrentAnswersTest {
         assertThat(report("", exit)).contains("Cluster " + Shell.CLUSTER).doesNotContain(OTHER);
         assertThat(run("check").err()).contains("1 partition, 2 segments");
         assertThat(run("state --output json").exits(0).values("cluster")).containsExactly(Shell.CLUSTER);
-        assertThat(run("topics --any-older-than 90d --output json").exits(7).values("cluster")).containsExactly(Shell.CLUSTER);
-run("history").exits(isOutdated ? 1 : exit);
+        assertThat(run("topics --any-older-than 90d --output json").exits(7).values("cluster"))
+                .containsExactly(Shell.CLUSTER);
+        run("history").exits(isOutdated ? 1 : exit);
         assertThat(run("restore topic --topic orders --to new").exits(1).err())
                 .contains(isOutdated || exit == 1 ? "add --skip-missing" : "has no deleted segments");
     }
@@ -151,9 +152,12 @@ run("history").exits(isOutdated ? 1 : exit);
         }
         assertThat(report(" --cluster all", 1)).contains(" in cluster " + OTHER + "</small>");
         for (String cluster : List.of("all", OTHER)) {
-assertThat(run("dump --topic " + TextualId.of(new UUID(9, 9)) + " --cluster " + cluster).exits(2).err()).contains("--bootstrap-server none");
-}
-for (String command : List.of("repair", "monitor", "explain orders")) {
+            assertThat(run("dump --topic " + TextualId.of(new UUID(9, 9)) + " --cluster " + cluster)
+                            .exits(2)
+                            .err())
+                    .contains("--bootstrap-server none");
+        }
+        for (String command : List.of("repair", "monitor", "explain orders")) {
             run(command + " --cluster all").exits(2);
         }
     }

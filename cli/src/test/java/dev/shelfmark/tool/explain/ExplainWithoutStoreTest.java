@@ -159,11 +159,11 @@ final class ExplainWithoutStoreTest {
     }
 
     private String explain() {
-return explain(0);
-}
+        return explain(0);
+    }
 
-private String explain(int exit) {
-return run().exits(exit).out().replaceAll("\\s+", " ").strip();
+    private String explain(int exit) {
+        return run().exits(exit).out().replaceAll("\\s+", " ").strip();
     }
 
     private void log(long localStart, long bytes, String... settings) {

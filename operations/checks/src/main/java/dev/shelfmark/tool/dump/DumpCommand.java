@@ -88,10 +88,11 @@ public final class DumpCommand extends InspectCommand {
         }
         List<ListedPartition> partitions = partitionsOfOneTopic(catalogue);
         String clusterId = partitions.get(0).key().clusterId();
-if (brokers != null && !brokers.clusterId().equals(clusterId)) {
-throw CommandException.usage("the topic is in cluster " + clusterId + ", so name that cluster's brokers with --bootstrap-server, or give --bootstrap-server none");
-}
-RecordPrinter printer = new RecordPrinter(out(), encoding);
+        if (brokers != null && !brokers.clusterId().equals(clusterId)) {
+            throw CommandException.usage("the topic is in cluster " + clusterId
+                    + ", so name that cluster's brokers with --bootstrap-server, or give --bootstrap-server none");
+        }
+        RecordPrinter printer = new RecordPrinter(out(), encoding);
         try (RemoteStorage storage = plugin.open()) {
             TopicDump dump = new TopicDump(catalogue.listing(), storage, selection, printer, context(), this::warn);
             if (brokers == null) {

@@ -135,9 +135,9 @@ public final class ExplainCommand extends ToolCommand {
         // This comes first, because it may take minutes, after which the leaders' answers would be old.
         Optional<List<String>> problemsOfCopy = target().copy().map(TopicCopy::problems);
         if (!problemsOfCopy.orElse(List.of()).isEmpty()) {
-exitWith(ExitCode.REFUSED.code());
-}
-TopicLookup lookup = new TopicLookup(target().pacedListing(), brokers, cluster.id());
+            exitWith(ExitCode.REFUSED.code());
+        }
+        TopicLookup lookup = new TopicLookup(target().pacedListing(), brokers, cluster.id());
         if (brokers != null && probe.isLeftToUs() && !probe.isOn(brokers)) {
             err().note(ProbeOption.OFF_BEFORE_4);
         }

@@ -221,7 +221,7 @@ public final class WatchedCluster implements AutoCloseable {
         String line = "explain " + topic + STALLED_AFTER + " --output json --config " + file + brokers();
         Result result = ShelfmarkCommand.inProcess(Clock.systemUTC(), errors, line.split(" ", -1));
         // The exit code is 1 while the topic may lack rows, as in a quarantine.
-assertThat(result.exit()).as("explain: %s", errors).isIn(0, 1);
+        assertThat(result.exit()).as("explain: %s", errors).isIn(0, 1);
         return rows(parse(result));
     }
 

@@ -67,7 +67,9 @@ final class AnswersBrokerTest {
 
     private static void findOldRecords(TieredTopic topic) {
         try (Ledger ledger = new Ledger(topic, 0)) {
-            ledger.write(3).write(1, Instant.now().minus(Duration.ofDays(365)).toEpochMilli()).write(3);
+            ledger.write(3)
+                    .write(1, Instant.now().minus(Duration.ofDays(365)).toEpochMilli())
+                    .write(3);
             assertThat(askForOldRecords(topic, "", 1)).contains("add --read-data");
             assertThat(askForOldRecords(topic, " --read-data", 7)).contains("offset 3 on the leader's disk");
             deleteRecords(topic, 5);
@@ -158,6 +160,6 @@ final class AnswersBrokerTest {
         ShelfmarkCommand.Result result = ShelfmarkCommand.inProcess(Clock.systemUTC(), line.split(" ", -1));
         System.err.println("$ shelfmark " + command + "\n" + result.output().replaceAll("(?m)^\\{.*\\n", ""));
         assertThat(result.exit()).as(result.output()).isEqualTo(exit);
-return result.output();
+        return result.output();
     }
 }

@@ -28,10 +28,10 @@ record AgeVerdict(ListedPartition partition, Answer answer, String why) {
 
         Answer(ExitCode exitCode) {
             this.exitCode = exitCode;
-}
+        }
 
-String label() {
-return name().toLowerCase(Locale.ROOT);
-}
+        String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
     }
 }

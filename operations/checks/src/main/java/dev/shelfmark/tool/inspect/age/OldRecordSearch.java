@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.inspect.age;
 
-import java.util.stream.Stream;
 import com.google.common.collect.EnumMultiset;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Streams;
@@ -28,6 +27,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Says for each selected partition whether any record that is older than a time is still stored. Changes nothing. */
@@ -73,7 +73,7 @@ public final class OldRecordSearch {
         List<String> clusters = filter.clusters(reader.listing());
         StoredPartitions partitions = new StoredPartitions(reader, filter);
         if (brokers != null && clusters.contains(brokers.clusterId())) {
-partitions.addFrom(brokers);
+            partitions.addFrom(brokers);
         }
         try (Table<AgeVerdict> table = output.table(AgeVerdict.COLUMNS, out)) {
             if (options.readData) {
@@ -111,10 +111,11 @@ partitions.addFrom(brokers);
             objects.list(clusterId, step(() -> "listing " + bucket));
             partitions.addFrom(objects, clusterId);
             doubtBucket(clusterId, objects);
-            LocalSearch local = brokers != null && brokers.clusterId().equals(clusterId) ? new LocalSearch(brokers) : null;
-if (local == null) {
-doubts.add("the local log was not read; name the cluster's brokers with --bootstrap-server");
-}
+            LocalSearch local =
+                    brokers != null && brokers.clusterId().equals(clusterId) ? new LocalSearch(brokers) : null;
+            if (local == null) {
+                doubts.add("the local log was not read; name the cluster's brokers with --bootstrap-server");
+            }
             for (ListedPartition partition : partitions.list()) {
                 Runnable step = step(() -> "searching " + partition.topicName() + "-"
                         + partition.key().partition() + ", read " + Formats.bytes(storage.bytesRead()));
@@ -125,7 +126,7 @@ doubts.add("the local log was not read; name the cluster's brokers with --bootst
 
     private void doubtBucket(String clusterId, BucketContents objects) {
         Bucket bucket = objects.bucket();
-        
+
         if (bucket.hasInventory()) {
             doubts.add("an inventory lacks the newest objects; run the command without one");
         }
@@ -176,7 +177,10 @@ doubts.add("the local log was not read; name the cluster's brokers with --bootst
 
     private ExitCode summarize() {
         progress.line("records older than " + Formats.time(cutOff) + ": "
-                + Stream.of(AgeVerdict.Answer.values()).filter(answers::contains).map(answer -> answer.label() + " in " + Formats.count(answers.count(answer), "partition")).collect(Collectors.joining(", ")));
+                + Stream.of(AgeVerdict.Answer.values())
+                        .filter(answers::contains)
+                        .map(answer -> answer.label() + " in " + Formats.count(answers.count(answer), "partition"))
+                        .collect(Collectors.joining(", ")));
         if (answers.contains(AgeVerdict.Answer.NO)) {
             progress.note(
                     "this does not cover the followers' disks, backups, or versions that the bucket keeps of deleted objects");

@@ -129,15 +129,15 @@ final class RemoteSearch {
         for (SegmentRecord row : finishedRows()) {
             BucketContents.Entry listed = unmatched.remove(row.segmentId());
             if (listed != null) {
-judgeByTimestamp(row);
-} else if (objects.shouldHave(row)) {
+                judgeByTimestamp(row);
+            } else if (objects.shouldHave(row)) {
                 evidence.doubt(objects.bucket() + " lacks the records " + placeOf(row)
                         + "; check --bucket and --prefix, or run 'shelfmark check'");
             }
             candidates.add(new Candidate(row, listed));
         }
         for (BucketContents.Entry entry : unmatched.values()) {
-if (!evidence.isProven() && !isBeingUploaded(rows.get(entry.segmentId()), localStart)) {
+            if (!evidence.isProven() && !isBeingUploaded(rows.get(entry.segmentId()), localStart)) {
                 objects.current(entry)
                         .flatMap(left -> rowOf(left, objects))
                         .ifPresent(row -> candidates.add(new Candidate(row, entry)));

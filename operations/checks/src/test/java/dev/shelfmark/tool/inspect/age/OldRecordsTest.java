@@ -122,26 +122,26 @@ final class OldRecordsTest {
     }
 
     @Test
-void aRowWhoseObjectsAreGoneIsNoProof() throws IOException {
-SegmentRecord lost = upload(OLD);
-upload(NEW);
-log(0, 2);
-delete(lost, "log", "indexes", "rsm-manifest");
-Files.delete(orders.object(lost, "log"));
+    void aRowWhoseObjectsAreGoneIsNoProof() throws IOException {
+        SegmentRecord lost = upload(OLD);
+        upload(NEW);
+        log(0, 2);
+        delete(lost, "log", "indexes", "rsm-manifest");
+        Files.delete(orders.object(lost, "log"));
 
-assertAnswer("unknown", "lacks the records in segment");
-}
+        assertAnswer("unknown", "lacks the records in segment");
+    }
 
-@Test
-void theBrokersOfAnotherClusterSayNothingAboutTheLocalLog() throws IOException {
-upload(NEW);
-orders.shell.brokers = new MemoryBrokers("another", 1);
+    @Test
+    void theBrokersOfAnotherClusterSayNothingAboutTheLocalLog() throws IOException {
+        upload(NEW);
+        orders.shell.brokers = new MemoryBrokers("another", 1);
 
-assertAnswer(read("b:1 --cluster all"), "unknown", "the local log was not read");
-}
+        assertAnswer(read("b:1 --cluster all"), "unknown", "the local log was not read");
+    }
 
-@Test
-void anOldRecordCanHideInTheMiddleOfAnySegment() throws IOException {
+    @Test
+    void anOldRecordCanHideInTheMiddleOfAnySegment() throws IOException {
         upload(NEW, NEW);
         upload(NEW, OLD, NEW);
         log(0, 5);

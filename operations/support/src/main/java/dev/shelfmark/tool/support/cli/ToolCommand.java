@@ -192,9 +192,9 @@ public abstract class ToolCommand implements Callable<Integer> {
         Optional<TopicCopy> copy = Optional.ofNullable(target).flatMap(StoreHandle::copy);
         for (String problem : copy.map(TopicCopy::problemsSoFar).orElse(List.of())) {
             progress().warning("the result may be incomplete, because " + problem);
-if (exitCode == ExitCode.OK.code()) {
-exitWith(ExitCode.REFUSED.code());
-}
+            if (exitCode == ExitCode.OK.code()) {
+                exitWith(ExitCode.REFUSED.code());
+            }
         }
     }
 
