@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.inspect;
 
+import dev.shelfmark.tool.support.console.Formats;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
