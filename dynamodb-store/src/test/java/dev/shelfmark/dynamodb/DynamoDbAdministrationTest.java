@@ -325,7 +325,7 @@ final class DynamoDbAdministrationTest {
         for (Runnable use : List.<Runnable>of(administration::migrate, administration::schema, store::verify)) {
             assertThatThrownBy(use::run)
                     .isInstanceOf(StoreException.SchemaMismatch.class)
-                    .hasMessageContaining("and then migrate into a new table");
+                    .hasMessageContaining("which this build does not know");
         }
     }
 

@@ -75,7 +75,7 @@ final class MonitorCommandTest extends WatchedTopic {
         shell.providers.add(new JdbcStoreProvider());
         shell.configure(
                 "rlmm.config.store=jdbc",
-                "rlmm.config.jdbc.url=jdbc:postgresql://0.0.0.0:1/kafka",
+                "rlmm.config.jdbc.url=jdbc:postgresql://0.0.0.0:1/kafka?sslmode=require",
                 "rlmm.config.jdbc.pool.wait.timeout.ms=250");
 
         watch(Manager.SHELFMARK, "");

@@ -93,9 +93,8 @@ public record TableSchema(int version, int oldestBuild) {
 
     static void requireUpgradable(int version, DynamoDbTable table) {
         if (version > 0 && version < OLDEST) {
-            throw table.mismatch("is at schema version " + version + ", which is too old for this release: roll back"
-                    + " with the release that created it, and then migrate into a new table"
-                    + " (docs/reference/versions.md#if-you-have-tried-070)");
+            throw table.mismatch("is at schema version " + version
+                    + ", which this build does not know: use the Shelfmark that created it");
         }
     }
 

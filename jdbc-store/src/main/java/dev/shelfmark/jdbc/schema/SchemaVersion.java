@@ -30,9 +30,8 @@ public record SchemaVersion(int oldest, int supported) {
     void requireUpgradable(int found, SchemaName schema) {
         if (found > 0 && found < oldest) {
             throw new StoreException.SchemaMismatch(
-                    "the schema " + schema.name() + " is at version " + found + ", which is too old for this release:"
-                            + " roll back with the release that created it, and then migrate into a new database ("
-                            + "docs/reference/versions.md#if-you-have-tried-070)",
+                    "the schema " + schema.name() + " is at version " + found
+                            + ", which this build does not know: use the Shelfmark that created it",
                     null);
         }
     }

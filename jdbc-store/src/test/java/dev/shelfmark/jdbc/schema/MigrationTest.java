@@ -81,7 +81,7 @@ final class MigrationTest {
             for (Runnable use : List.<Runnable>of(administration::migrate, administration::schema, store::verify)) {
                 assertThatThrownBy(use::run)
                         .isInstanceOf(StoreException.SchemaMismatch.class)
-                        .hasMessageContaining("and then migrate into a new database");
+                        .hasMessageContaining("which this build does not know");
             }
         }
     }
@@ -199,7 +199,13 @@ final class MigrationTest {
         for (int right : new int[] {2, 3, 4}) {
             new SchemaVersion(2, 4).require(right, schema);
         }
-        Map.of(0, "run 'shelfmark upgrade-schema'", 1, "version 1, which is too old", 5, "version 5, newer")
+        Map.of(
+                        0,
+                        "run 'shelfmark upgrade-schema'",
+                        1,
+                        "version 1, which this build does not know",
+                        5,
+                        "version 5, newer")
                 .forEach((wrong, message) -> assertThatThrownBy(() -> new SchemaVersion(2, 4).require(wrong, schema))
                         .isInstanceOf(StoreException.SchemaMismatch.class)
                         .hasMessageContaining(message));

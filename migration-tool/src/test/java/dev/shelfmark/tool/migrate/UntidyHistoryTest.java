@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.BridgedBrokers;
 import dev.shelfmark.tool.Shell;
@@ -25,7 +24,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -274,28 +272,6 @@ final class UntidyHistoryTest extends TieredCluster {
                 .contains("ONLY_LOCAL");
 
         assertThat(migrate(" --yes").exits(0).err().lines()).last().asString().contains("'shelfmark check'");
-    }
-
-    @Test
-    void anOldBrokerOfAnotherClusterStopsTheFirstRun() {
-        shell.registered("other");
-        shell.store()
-                .heartbeat(new BrokerHeartbeat(
-                        "other",
-                        2,
-                        "start",
-                        1,
-                        BrokerHeartbeat.Mode.CATALOGUE,
-                        "0.7.0",
-                        null,
-                        0,
-                        Duration.ZERO,
-                        Shell.NOW,
-                        ""));
-        tier(0, 99);
-
-        assertThat(migrate(" --import-only").exits(1).err()).contains("0.7.0, which runs on broker 2");
-        assertThat(shell.provider.database.clusters()).hasSize(1);
     }
 
     @ParameterizedTest

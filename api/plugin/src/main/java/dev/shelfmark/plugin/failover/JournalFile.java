@@ -1,6 +1,5 @@
 package dev.shelfmark.plugin.failover;
 
-import dev.shelfmark.plugin.config.OldFormatException;
 import dev.shelfmark.plugin.config.StateDirectory;
 import dev.shelfmark.store.StoreException;
 import java.io.IOException;
@@ -116,7 +115,6 @@ final class JournalFile {
             return Optional.empty();
         }
         List<String> texts = file.get();
-        OldFormatException.throwIfOld(texts);
         int first = header.size() + 1;
         if (texts.size() < first
                 || !texts.get(0).equals(FORMAT)

@@ -1,6 +1,5 @@
 package dev.shelfmark.plugin.guard;
 
-import dev.shelfmark.plugin.config.OldFormatException;
 import dev.shelfmark.plugin.config.StateDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -49,7 +48,6 @@ final class CheckpointFile {
             return file;
         }
         List<String> lines = file.get();
-        OldFormatException.throwIfOld(lines);
         if (lines.size() <= header.size()
                 || !lines.get(0).equals(header.get(0))
                 || !lines.get(lines.size() - 1).equals(END)) {

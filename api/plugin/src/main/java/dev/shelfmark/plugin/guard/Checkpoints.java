@@ -1,6 +1,5 @@
 package dev.shelfmark.plugin.guard;
 
-import dev.shelfmark.plugin.config.OldFormatException;
 import dev.shelfmark.plugin.config.StateDirectory;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.TextualId;
@@ -65,9 +64,6 @@ final class Checkpoints {
         private static String causeAndCure(Exception cause) {
             if (cause instanceof AccessDeniedException) {
                 return "the broker's user may not read it. Correct the file's owner or permissions";
-            }
-            if (cause instanceof OldFormatException) {
-                return String.valueOf(cause.getMessage());
             }
             return cause.getMessage()
                     + ". Make sure that the database was not restored to an earlier state, and then remove the file";

@@ -15,11 +15,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.function.Function;
 
 /** Saves and loads a whole catalogue in the database's own form, without any code of the stores. */
 final class Dumps {
@@ -63,24 +60,6 @@ final class Dumps {
         for (String item : lines.subList(1, lines.size())) {
             call(catalogue.ownerSettings(), "PutItem", "{\"Item\":" + item + "}");
         }
-    }
-
-    /** Returns everything that a catalogue stores, in a form that can be compared. */
-    static Set<Object> contents(CatalogueServer catalogue) throws Exception {
-        Set<Object> contents = new HashSet<>();
-        if (catalogue instanceof JdbcCatalogue postgres) {
-            Function<String, List<String>> query = sql -> postgres.server().query(JdbcCatalogue.DATABASE, sql);
-            contents.addAll(query.apply("select (oid::regclass, relowner, relacl, relnatts)::text from pg_class"
-                    + " where relnamespace::regnamespace::text like 'shelfmark%'"));
-            for (String table : query.apply("select tablename from pg_tables where schemaname = 'shelfmark'")) {
-                contents.addAll(query.apply("select t::text from shelfmark." + table + " t"));
-            }
-        } else {
-            call(catalogue.ownerSettings(), "Scan", "{\"ConsistentRead\":true}")
-                    .get("Items")
-                    .forEach(contents::add);
-        }
-        return contents;
     }
 
     /** Returns what {@code pg_dump} prints, for which it uses the file. */

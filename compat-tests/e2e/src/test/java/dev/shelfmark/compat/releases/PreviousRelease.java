@@ -18,9 +18,9 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 /** The plugin and the command of the previous release. They are built from the repository's history once, and kept in {@code target}. */
 final class PreviousRelease {
 
-    static final String VERSION = "0.9.0";
+    static final String VERSION = "0.9.10";
 
-    private static final String COMMIT = "88ee53ce990c9c3926f0513f042921f45f1420b2";
+    private static final String COMMIT = "1a11a83041f4158d9e41e3143ad2d1c65a279ba8";
     private static final Path SOURCES = Path.of("target/releases", VERSION).toAbsolutePath();
     private static final Duration BUILD_LIMIT = Duration.ofMinutes(15);
 

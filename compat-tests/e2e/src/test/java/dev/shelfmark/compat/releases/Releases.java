@@ -1,5 +1,7 @@
 package dev.shelfmark.compat.releases;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -7,16 +9,25 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What each release has recorded of itself, in a directory that has its version as name. */
-final class Releases {
+/**
+ * What releases have recorded of themselves, each in a directory that has its version as name. A release records only
+ * what differs from the earlier recordings.
+ */
+public final class Releases {
 
     static final Path DIRECTORY = Path.of("src/test/releases");
 
     private Releases() {}
 
-    static List<Path> all() throws IOException {
+    /** Returns the file or directory with this name from each release that has recorded one. */
+    public static List<Path> recorded(String name) throws IOException {
         try (Stream<Path> releases = Files.list(DIRECTORY)) {
-            return releases.sorted().toList();
+            List<Path> found = releases.sorted()
+                    .map(release -> release.resolve(name))
+                    .filter(Files::exists)
+                    .toList();
+            assertThat(found).as("the recordings of " + name).isNotEmpty();
+            return found;
         }
     }
 

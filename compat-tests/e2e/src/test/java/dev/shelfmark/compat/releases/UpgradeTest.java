@@ -6,9 +6,13 @@ import static org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState.D
 import static org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState.DELETE_SEGMENT_STARTED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import dev.shelfmark.CatalogueRemoteLogMetadataManager;
+import dev.shelfmark.audit.Catalogue;
+import dev.shelfmark.audit.Change;
+import dev.shelfmark.audit.Filter;
 import dev.shelfmark.compat.broker.FileTrees;
 import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
 import dev.shelfmark.compat.broker.catalogue.DynamoDbCatalogue;
@@ -52,6 +56,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class UpgradeTest {
 
     private static final List<String> STORES = List.of("jdbc", "dynamodb");
+    private static final String POSITION = "feed-position";
     static final String CLUSTER = "released";
     private static final Duration LIMIT = Duration.ofMinutes(1);
     static final TopicIdPartition ORDERS = new TopicIdPartition(new Uuid(-7, 7), 3, "orders");
@@ -85,11 +90,14 @@ class UpgradeTest {
                 await().atMost(LIMIT).until(() -> hasHeartbeat(catalogue));
             }
             Dumps.save(catalogue, recording);
+            try (Catalogue audit = Catalogue.open(catalogue.ownerSettings())) {
+                Files.writeString(recording.resolve(POSITION), audit.newestPosition(Filter.all()) + "\n");
+            }
         }
     }
 
     static Stream<Path> recordings() throws IOException {
-        return Releases.all().stream().flatMap(release -> STORES.stream().map(release::resolve));
+        return Stream.concat(Releases.recorded("jdbc").stream(), Releases.recorded("dynamodb").stream());
     }
 
     @ParameterizedTest
@@ -113,6 +121,31 @@ class UpgradeTest {
             assertThat(catalogue.records(CLUSTER, ORDERS.topicId(), ORDERS.partition()))
                     .filteredOn(segment -> segment.finished())
                     .hasSize(3);
+        }
+    }
+
+    static Stream<Path> positions() throws IOException {
+        return recordings().map(recording -> recording.resolve(POSITION)).filter(Files::exists);
+    }
+
+    @ParameterizedTest
+    @MethodSource("positions")
+    void aFeedContinuesAtThePositionThatAReleaseGave(Path position, @TempDir Path scratch) throws Exception {
+        Path recording = position.resolveSibling(".").normalize();
+        try (CatalogueServer catalogue = emptyServer(recording, scratch)) {
+            Dumps.load(recording, catalogue);
+            FileTrees.copy(recording.resolve("broker"), scratch.resolve("broker"));
+            catalogue.migrate(catalogue.ownerSettings());
+            try (RemoteLogMetadataManager broker = broker(catalogue, scratch.resolve("broker"))) {
+                update(broker, segment(ORDERS, 4, COPY_SEGMENT_FINISHED));
+            }
+
+            try (Catalogue audit = Catalogue.open(catalogue.ownerSettings())) {
+                assertThat(audit.changesAfter(Files.readString(position).strip())
+                                .changes())
+                        .extracting(Change::version, Change::to)
+                        .containsExactly(tuple(13L, Change.State.COPY_SEGMENT_FINISHED));
+            }
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.inspect;
 
-import dev.shelfmark.tool.support.console.Formats;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
@@ -100,9 +99,9 @@ final class HistoryCommandTest {
                 .containsExactly(
                         "cluster,topic,topicId,partition,versionText,recordedAt,changedAt,brokerId,segmentId,startOffset,"
                                 + "endOffset,from,to,why",
-                        line(1, "2026-05-03T09:15:30Z,7," + id(first) + ",0,99,,COPY_SEGMENT_STARTED"),
+                        line(1, "2026-05-03T09:15:30.000Z,7," + id(first) + ",0,99,,COPY_SEGMENT_STARTED"),
                         line(2, MOMENT + ",2," + id(first) + ",0,99,COPY_SEGMENT_STARTED,COPY_SEGMENT_FINISHED"),
-                        line(3, "2026-05-03T09:15:30Z,7," + id(second) + ",100,199,,COPY_SEGMENT_STARTED"),
+                        line(3, "2026-05-03T09:15:30.000Z,7," + id(second) + ",100,199,,COPY_SEGMENT_STARTED"),
                         line(4, ",," + id(first) + ",0,99,COPY_SEGMENT_FINISHED,DELETE_SEGMENT_STARTED"),
                         line(5, MOMENT + ",4,,,,,DELETE_PARTITION_MARKED"));
     }

@@ -131,7 +131,7 @@ final class StaleLogStartTest extends TieredCluster {
         assertLost("0 to 19");
     }
 
-    /** Up to 0.9.0, a repair began such deletions, and may have gone by a copy's log start offset. */
+    /** A stored deletion that a repair has begun may have gone by the log start offset of a cloned cluster. */
     @Test
     void aDeletionThatARepairHasBegunProvesNoExpiry() {
         SegmentRecord marked = finish(upload(segment(0, 19)));

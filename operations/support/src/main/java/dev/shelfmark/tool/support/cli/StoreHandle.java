@@ -12,7 +12,6 @@ import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.PacedListing;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
-import dev.shelfmark.tool.support.cluster.OldBrokers;
 import dev.shelfmark.tool.support.cluster.OutdatedCatalogue;
 import dev.shelfmark.tool.support.cluster.Statuses;
 import dev.shelfmark.tool.support.console.Messages;
@@ -97,8 +96,7 @@ public final class StoreHandle {
     }
 
     /**
-     * Prints a warning for each cluster whose catalogue is refused by its brokers or read-only, and fails if a broker
-     * is too old for this command. Only the first call has any effect.
+     * Prints a warning for each cluster whose catalogue is refused by its brokers or read-only. Only the first call has any effect.
      */
     public void warnOfRefusals() {
         if (!warned) {
@@ -120,14 +118,10 @@ public final class StoreHandle {
 
     /**
      * Reads the status of each cluster. This turns off {@link #warnOfRefusals}, so the caller must show the problems.
-     *
-     * @throws CommandException if a broker is too old for the command
      */
     public List<ClusterStatus> statuses() {
         warned = true;
-        List<ClusterStatus> statuses = ClusterStatus.readAll(schemaAdministration(), context.now());
-        OldBrokers.requireNone(statuses);
-        return statuses;
+        return ClusterStatus.readAll(schemaAdministration(), context.now());
     }
 
     /** Returns access to the cluster records, which stamps each change with the command's user and the time. */
