@@ -76,7 +76,7 @@ record DynamoDbAdministration(
     @Override
     public List<String> privileges() {
         SchemaMigrator migrator = migratorForOneCall();
-        return AccessPolicy.lines(migrator.awaitActive().tableArn());
+        return AccessPolicy.lines(migrator.awaitUsable().tableArn());
     }
 
     @Override

@@ -33,11 +33,17 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import software.amazon.awssdk.core.SdkRequest;
+import software.amazon.awssdk.core.interceptor.Context;
+import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
+import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeDefinition;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.BillingMode;
 import software.amazon.awssdk.services.dynamodb.model.CreateTableRequest;
+import software.amazon.awssdk.services.dynamodb.model.DescribeTableRequest;
+import software.amazon.awssdk.services.dynamodb.model.GetItemRequest;
 import software.amazon.awssdk.services.dynamodb.model.KeySchemaElement;
 import software.amazon.awssdk.services.dynamodb.model.KeyType;
 import software.amazon.awssdk.services.dynamodb.model.ProjectionType;
@@ -283,6 +289,59 @@ final class DynamoDbAdministrationTest {
         assertThatThrownBy(store::verify)
                 .isInstanceOf(StoreException.Unavailable.class)
                 .hasMessageContaining("CREATING");
+    }
+
+    @Test
+    void aTableThatIsBeingUpdatedIsUsedAtOnce() {
+        ScriptedAnswers answers = new ScriptedAnswers();
+        answers.answer("DescribeTable", "{\"Table\":{\"TableArn\":\"arn:of:it\",\"TableStatus\":\"UPDATING\"}}");
+
+        assertThat(dynamoDb.store(StoreListener.NONE, answers).administration().privileges())
+                .anyMatch(line -> line.contains("arn:of:it"));
+    }
+
+    @Test
+    void aDisabledKeyIsADenialRatherThanAWrongLayout() {
+        ScriptedAnswers answers = new ScriptedAnswers();
+        answers.fail("GetItem", "ValidationException", "KMS key disabled error: the key is disabled");
+
+        assertThatThrownBy(dynamoDb.store(StoreListener.NONE, answers)::verify)
+                .isInstanceOf(StoreException.AccessDenied.class)
+                .hasMessageContainingAll("KMS key disabled", "the table's key");
+    }
+
+    /** DynamoDB allows no calls about the time to live or about backups across accounts. */
+    @Test
+    void onlyATableOfAnotherAccountMayHideItsSettings() {
+        String table = newTable();
+        dynamoDb.administration(Map.of(DynamoDbStoreConfig.TABLE, table)).migrate();
+        String arn = "arn:aws:dynamodb:eu-central-1:123456789012:table/" + table;
+        ScriptedAnswers answers = new ScriptedAnswers();
+        ExecutionInterceptor byName = new ExecutionInterceptor() {
+            @Override
+            public SdkRequest modifyRequest(Context.ModifyRequest context, ExecutionAttributes attributes) {
+                // The emulator knows no ARNs.
+                if (context.request() instanceof DescribeTableRequest describe) {
+                    return describe.toBuilder().tableName(table).build();
+                }
+                return context.request() instanceof GetItemRequest get
+                        ? get.toBuilder().tableName(table).build()
+                        : context.request();
+            }
+        };
+        StoreAdministration foreign = dynamoDb.store(
+                        dynamoDb.context(StoreListener.NONE, Map.of(DynamoDbStoreConfig.TABLE, arn)), answers, byName)
+                .administration();
+
+        answers.fail("DescribeTimeToLive", 400, "AccessDeniedException");
+        answers.fail("DescribeContinuousBackups", 400, "AccessDeniedException");
+        assertThat(foreign.schema().pending()).isEmpty();
+
+        answers.fail("DescribeTimeToLive", 400, "AccessDeniedException");
+        assertThatThrownBy(dynamoDb.store(
+                                dynamoDb.context(StoreListener.NONE, Map.of(DynamoDbStoreConfig.TABLE, table)), answers)
+                        .administration()::schema)
+                .isInstanceOf(StoreException.AccessDenied.class);
     }
 
     @Test

@@ -42,6 +42,11 @@ final class ScriptedAnswers implements ExecutionInterceptor {
         script.add(error(operation, status, code));
     }
 
+    /** Likewise, for an error that only its message tells apart. */
+    void fail(String operation, String code, String message) {
+        script.add(new Answer(operation, 400, error(operation, 400, code).body().replace("scripted", message)));
+    }
+
     private static Answer error(String operation, int status, String code) {
         return new Answer(
                 operation,

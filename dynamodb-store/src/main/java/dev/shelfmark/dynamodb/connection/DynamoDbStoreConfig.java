@@ -54,7 +54,8 @@ public final class DynamoDbStoreConfig {
                     broker that was moved to a different region would then find no table, or the wrong one. You need this setting even \
                     with dynamodb.endpoint, because requests are signed for a region.""")
             .define(TABLE, ConfigDef.Type.STRING, "shelfmark", new ConfigDef.NonEmptyString(), HIGH, """
-                    The table's name, or its ARN if it belongs to a different account. Several Kafka clusters may share a table.""")
+                    The table's name, or its ARN if it belongs to a different account. Only that account can enable the table's \
+                    time to live and its backups, so run `shelfmark upgrade-schema` there once. Several Kafka clusters may share a table.""")
             .define(ENDPOINT, ConfigDef.Type.STRING, "", MEDIUM, """
                     The URL to call instead of the region's public endpoint, such as a private endpoint or an emulator.""")
             .define(PROFILE, ConfigDef.Type.STRING, "", MEDIUM, """

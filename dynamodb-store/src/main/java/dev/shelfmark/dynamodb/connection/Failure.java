@@ -61,6 +61,8 @@ record Failure(Kind kind, String code) {
 
     private static final String NO_CREDENTIALS = "Credentials";
 
+    private static final String KMS = "KMS";
+
     private static final Set<String> DENIALS = Set.of(
             "AccessDenied",
             "AccessDeniedException",
@@ -169,6 +171,10 @@ record Failure(Kind kind, String code) {
     private static Failure ofRefusal(AwsServiceException refused, String code) {
         if (DENIALS.contains(code) || refused.statusCode() == 401 || refused.statusCode() == 403) {
             return new Failure(Kind.DENIED, code);
+        }
+        // Only its message tells an unusable key from a request that is wrong.
+        if (code.equals("ValidationException") && serviceMessage(refused).startsWith(KMS)) {
+            return new Failure(Kind.DENIED, KMS);
         }
         if (refused instanceof ResourceNotFoundException) {
             return new Failure(Kind.NO_TABLE, code);
@@ -279,9 +285,11 @@ record Failure(Kind kind, String code) {
         if (code.startsWith("AccessDenied")) {
             return ": " + serviceMessage(cause) + "; compare the IAM policy with docs/guides/dynamodb.md#permissions";
         }
+        if (code.startsWith(KMS)) {
+            return ": " + serviceMessage(cause) + "; enable the table's key in KMS, and allow this login to use it";
+        }
         // We do not quote other responses, because the message for an invalid signature contains the session token.
-        boolean blamesCredentials = DENIALS.contains(code) && !code.startsWith("KMS");
-        return blamesCredentials ? "; check the credentials under dynamodb.credentials.*" : "";
+        return DENIALS.contains(code) ? "; check the credentials under dynamodb.credentials.*" : "";
     }
 
     private static String serviceMessage(Throwable cause) {

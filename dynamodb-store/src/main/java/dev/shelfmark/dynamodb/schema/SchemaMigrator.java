@@ -46,6 +46,9 @@ public final class SchemaMigrator {
      */
     private static final Duration ANOTHER_POLL = POLL.multipliedBy(2);
 
+    /** A change of its settings can keep a table in {@code UPDATING} for hours, but the table serves all requests meanwhile. */
+    private static final Set<TableStatus> USABLE = Set.of(TableStatus.ACTIVE, TableStatus.UPDATING);
+
     private final DynamoDbTable items;
     private final String table;
     private final Deadline deadline;
@@ -80,7 +83,7 @@ public final class SchemaMigrator {
             create();
             done.add("created table " + table + " in " + items.config().region() + ", billed on demand");
         }
-        requireLayout(awaitActive());
+        requireLayout(awaitUsable());
         if (version() < TableSchema.SUPPORTED) {
             // If the condition fails, another run or our own first attempt has already written the item.
             call("put-schema")
@@ -110,8 +113,10 @@ public final class SchemaMigrator {
                     done.add("enabled " + step.name());
                 }
             } catch (StoreException.Unsupported notOffered) {
-                missing.add(
-                        "NOT enabled: " + step.name() + ". This endpoint does not offer it; an emulator may lack it");
+                missing.add("NOT enabled: " + step.name() + ". "
+                        + (isNamedByArn()
+                                ? "Run 'shelfmark upgrade-schema' once with a login of the table's own account"
+                                : "This endpoint does not offer it; an emulator may lack it"));
             }
         }
         if (!done.isEmpty()) {
@@ -200,11 +205,11 @@ public final class SchemaMigrator {
         });
     }
 
-    /** Waits until the table is active. Throws {@link StoreException.Unavailable} at the deadline. */
-    public TableDescription awaitActive() {
+    /** Waits until the table serves requests. Throws {@link StoreException.Unavailable} at the deadline. */
+    public TableDescription awaitUsable() {
         while (true) {
             Optional<TableDescription> description = describe();
-            if (description.isPresent() && description.get().tableStatus() == TableStatus.ACTIVE) {
+            if (description.isPresent() && USABLE.contains(description.get().tableStatus())) {
                 return description.get();
             }
             if (deadline.nanosLeft() < ANOTHER_POLL.toNanos() || items.waitUnlessClosed(POLL)) {
@@ -220,7 +225,8 @@ public final class SchemaMigrator {
 
     private boolean hasTimeToLive() {
         var request = DescribeTimeToLiveRequest.builder().tableName(table);
-        TimeToLiveDescription ttl = send("describe-time-to-live", request, DynamoDbClient::describeTimeToLive)
+        TimeToLiveDescription ttl = describeSetting(
+                        "describe-time-to-live", request, DynamoDbClient::describeTimeToLive)
                 .timeToLiveDescription();
         if (ttl == null
                 || !Set.of(TimeToLiveStatus.ENABLED, TimeToLiveStatus.ENABLING).contains(ttl.timeToLiveStatus())) {
@@ -242,7 +248,7 @@ public final class SchemaMigrator {
 
     private boolean hasPointInTimeRecovery() {
         var request = DescribeContinuousBackupsRequest.builder().tableName(table);
-        var backups = send("describe-continuous-backups", request, DynamoDbClient::describeContinuousBackups)
+        var backups = describeSetting("describe-continuous-backups", request, DynamoDbClient::describeContinuousBackups)
                 .continuousBackupsDescription();
         var recovery = backups == null ? null : backups.pointInTimeRecoveryDescription();
         return recovery != null && recovery.pointInTimeRecoveryStatus() == PointInTimeRecoveryStatus.ENABLED;
@@ -261,7 +267,24 @@ public final class SchemaMigrator {
     private void enableDeletionProtection() {
         var request = UpdateTableRequest.builder().tableName(table).deletionProtectionEnabled(true);
         send("update-table", request, DynamoDbClient::updateTable);
-        awaitActive();
+        awaitUsable();
+    }
+
+    /** DynamoDB refuses calls about the time to live and about backups from any account but the table's own. */
+    private <Q, R> R describeSetting(String operation, SdkBuilder<?, Q> request, BiFunction<DynamoDbClient, Q, R> api) {
+        try {
+            return send(operation, request, api);
+        } catch (StoreException.AccessDenied | StoreException.SchemaMismatch refused) {
+            if (isNamedByArn()) {
+                throw new StoreException.Unsupported(String.valueOf(refused.getMessage()), refused);
+            }
+            throw refused;
+        }
+    }
+
+    /** Only an ARN can name a table of another account. */
+    private boolean isNamedByArn() {
+        return table.startsWith("arn:");
     }
 
     private Call call(String operation) {
