@@ -1,11 +1,8 @@
 package dev.shelfmark.tool.restore.cluster;
 
-import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.restore.files.Plan;
 import dev.shelfmark.tool.support.cluster.RetentionLimits;
-import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,30 +40,6 @@ public record RetentionChange(
     private static final String AS_TOTAL = "-2";
 
     private static final String LOCAL = "local.";
-
-    /**
-     * How much tiered data would expire immediately. This is a lower bound, because Kafka also counts local bytes that
-     * have not been tiered.
-     */
-    public record Expiry(long segments, long bytes, long totalSegments) {
-        /** Completes a sentence that begins with the limits, such as "retention.ms=1000". */
-        public String describe() {
-            if (totalSegments == 0) {
-                return "has no tiered segments to delete";
-            }
-
-            return segments == 0
-                    ? "is not exceeded yet by the " + Formats.count(totalSegments, "segment") + " in remote storage"
-                    : "deletes at least " + Formats.count(segments) + " of " + Formats.count(totalSegments, "segment")
-                            + " (" + Formats.bytes(bytes) + ") at once";
-        }
-
-        static final Expiry NONE = new Expiry(0, 0, 0);
-
-        Expiry plus(Expiry other) {
-            return new Expiry(segments + other.segments, bytes + other.bytes, totalSegments + other.totalSegments);
-        }
-    }
 
     /** Compares a topic's saved retention with its current settings, and fails if the brokers did not return them. */
     public static RetentionChange of(Plan.Topic topic, Config current, BrokerDefaults defaults) {
@@ -148,22 +121,10 @@ public record RetentionChange(
         return entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG && UNLIMITED.equals(entry.value());
     }
 
-    /** Computes how much of a partition the new limits would delete, given its finished segments in offset order. */
-    Expiry expiry(List<SegmentRecord> segments, Instant now) {
-        RetentionLimits limits = new RetentionLimits(
+    /** Returns the limits that this change sets. */
+    public RetentionLimits limits() {
+        return new RetentionLimits(
                 newLimit(TopicConfig.RETENTION_MS_CONFIG), newLimit(TopicConfig.RETENTION_BYTES_CONFIG));
-        long totalBytes =
-                segments.stream().mapToLong(SegmentRecord::sizeInBytes).sum();
-        long keptBytes = totalBytes;
-        int deleted = 0;
-        for (SegmentRecord segment : segments) {
-            if (!limits.deletes(segment, keptBytes - segment.sizeInBytes(), now)) {
-                break;
-            }
-            keptBytes -= segment.sizeInBytes();
-            deleted++;
-        }
-        return new Expiry(deleted, totalBytes - keptBytes, segments.size());
     }
 
     private long newLimit(String key) {

@@ -10,7 +10,6 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
-import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.StoreAdministration;
@@ -26,11 +25,8 @@ import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -88,27 +84,6 @@ public final class RowTransfer {
                 }
             }
         }
-    }
-
-    /** Computes how much of a topic's tiered data would be deleted immediately if the change were applied. */
-    public RetentionChange.Expiry forecast(String clusterId, RetentionChange change) {
-        RetentionChange.Expiry total = RetentionChange.Expiry.NONE;
-        for (Plan.Partition partition : change.topic().partitions()) {
-            context.requireRunning();
-            progress.showStatus(() -> "reading " + partition.name());
-            var key = new PartitionKey(clusterId, TextualId.parse(partition.topicId()), partition.number());
-            total = total.plus(change.expiry(finishedSegments(key), context.now()));
-        }
-        return total;
-    }
-
-    private List<SegmentRecord> finishedSegments(PartitionKey key) {
-        Map<UUID, SegmentRecord> rows = new HashMap<>();
-        store.read(key, new Selection.All(), row -> rows.put(row.segmentId(), row));
-        return rows.values().stream()
-                .filter(row -> row.state() == SegmentState.COPY_SEGMENT_FINISHED)
-                .sorted(Comparator.comparingLong(SegmentRecord::startOffset))
-                .toList();
     }
 
     /** Returns the copies that earlier restores of a cluster have made, and that never became ready. */

@@ -10,26 +10,31 @@ import dev.shelfmark.tool.restore.cluster.RowTransfer;
 import dev.shelfmark.tool.restore.files.JsonFile;
 import dev.shelfmark.tool.restore.files.Plan;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
+import dev.shelfmark.tool.support.cli.SameCommand;
 import dev.shelfmark.tool.support.cli.ToolCommand;
-import dev.shelfmark.tool.support.cluster.CutoverMarker;
-import dev.shelfmark.tool.support.cluster.ExpectedPartitions;
-import dev.shelfmark.tool.support.cluster.MarkerStatus;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
+import dev.shelfmark.tool.support.groups.GroupGuard;
+import dev.shelfmark.tool.support.groups.Loss;
+import dev.shelfmark.tool.support.groups.SkipOption;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.KafkaClients;
-import dev.shelfmark.tool.support.kafka.MetadataTopic;
+import dev.shelfmark.tool.support.kafka.KafkaGroups;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** {@code shelfmark restore finish}: checks the new cluster once it has started, and resumes its tiered storage. */
 @Command(
@@ -41,11 +46,14 @@ import picocli.CommandLine.Option;
                     + " writes the cutover marker, and reads the first and last tiered record of each partition"
                     + " as a test.",
             "Keep clients away until the command has succeeded. It is safe to run it again, because it"
-                    + " writes no offsets or records once the cluster has been ready. Needs"
+                    + " writes no record twice, and no offsets or records once the cluster has been ready. Needs"
                     + " the owner's privileges and a Kafka super user."
         },
         footer = {"", "Example:", "  shelfmark restore finish --from restored"})
 public final class RestoreFinishCommand extends ToolCommand {
+    private static final String RESUME = "--resume-retention";
+    private static final String REPLACE = "--replace-records";
+
     @Option(
             names = "--from",
             required = true,
@@ -54,10 +62,11 @@ public final class RestoreFinishCommand extends ToolCommand {
     private Path from = Path.of("");
 
     @Option(
-            names = "--resume-retention",
+            names = RESUME,
             description = "Restore each topic's saved retention.ms and retention.bytes, unless you have changed"
                     + " them since the restore. Brokers then delete the expired segments, so run the command"
-                    + " without this option first to see how much that is.")
+                    + " without this option first to see how much that is. The command refuses if a group has not yet"
+                    + " read them.")
     private boolean resumeRetention;
 
     @Option(
@@ -68,6 +77,15 @@ public final class RestoreFinishCommand extends ToolCommand {
     private Set<String> keepRetention = new TreeSet<>();
 
     @Option(
+            names = REPLACE,
+            description = "Write the saved records although a client has written to their topic already. They replace"
+                    + " that client's records with the same key.")
+    private boolean replaceRecords;
+
+    @Mixin
+    private final SkipOption skipping = new SkipOption();
+
+    @Option(
             names = "--wait",
             paramLabel = "DURATION",
             defaultValue = "5m",
@@ -76,6 +94,9 @@ public final class RestoreFinishCommand extends ToolCommand {
 
     @Mixin
     private final BrokerOptions brokers = new BrokerOptions();
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
     @Override
     protected void run() {
@@ -89,23 +110,25 @@ public final class RestoreFinishCommand extends ToolCommand {
             catalogue.requireCopied(plan);
         }
         try (KafkaClients kafka = new KafkaClients(brokers.required(), progress())) {
-            RestoredCluster cluster = new RestoredCluster(
-                    kafka, plan, timeout, progress(), context().stopped());
-            if (isReady) {
-                cluster = withoutDeletedTopics(cluster);
-            } else {
-                cluster.requireAllTopics();
-            }
-            cluster.awaitLeaders();
+            NewCluster cluster =
+                    new NewCluster(kafka, timeout, progress(), context().stopped());
+            Plan remaining = awaitTopics(cluster, plan, isReady);
             catalogue.requireSoleOwner(plan, plan.clusterId());
             if (!isReady) {
-                prepareForClients(cluster);
+                prepareForClients(cluster, plan);
                 catalogue.makeReady(plan);
             }
             report("cluster " + plan.clusterId() + " is ready");
-            writeMarker(plan.clusterId());
-            report("partitions whose first and last tiered record were read: " + Formats.count(cluster.readEnds()));
-            handleRetention(plan, cluster, catalogue);
+            try (Brokers ready = context().brokers().connect(brokers.required())) {
+                // This comes after tiered storage has resumed, so that a problem with it keeps no client from its
+                // records.
+                if (!new FirstMarker(cluster, plan, ready, target(), this::report).write()) {
+                    exitWith(ExitCode.REFUSED.code());
+                }
+                report("partitions whose first and last tiered record were read: "
+                        + Formats.count(new TieredReads(cluster, remaining).readEnds()));
+                handleRetention(cluster, remaining, ready);
+            }
         }
     }
 
@@ -128,75 +151,71 @@ public final class RestoreFinishCommand extends ToolCommand {
     }
 
     /**
-     * Skips the topics that no longer exist. All topics were present when the cluster became ready, but users may have
-     * deleted some since.
+     * Waits for the topics' leaders, and returns the plan without the topics that no longer exist. All topics must be
+     * present until the cluster is ready, but users may delete some afterwards.
      */
-    private RestoredCluster withoutDeletedTopics(RestoredCluster cluster) {
-        Set<String> deleted = cluster.findMissingTopics();
+    private Plan awaitTopics(NewCluster cluster, Plan plan, boolean isReady) {
+        StartedNodes nodes = new StartedNodes(cluster, plan, brokers.forKafkasTools());
+        if (!isReady) {
+            nodes.requireAllTopics();
+        }
+        Set<String> deleted = isReady ? nodes.findMissingTopics() : Set.of();
         if (!deleted.isEmpty()) {
             report("skipped, because they were deleted or are hidden from this login: " + Formats.some(deleted));
         }
-        return cluster.without(deleted);
+        Plan remaining = plan.without(deleted);
+        new StartedNodes(cluster, remaining, brokers.forKafkasTools()).awaitLeaders();
+        return remaining;
     }
 
-    private void prepareForClients(RestoredCluster cluster) {
-        int logStarts = cluster.restoreLogStarts();
+    /** Every step can be repeated, because the command may be killed before the cluster is ready. */
+    private void prepareForClients(NewCluster cluster, Plan plan) {
+        RestoredLogs logs = new RestoredLogs(cluster, plan);
+        int logStarts = logs.restoreStarts();
         if (logStarts > 0) {
             report("partitions whose log start offset was set again: " + Formats.count(logStarts));
         }
-        cluster.requireRestoredLogs();
-        cluster.writeSavedRecords(this::report);
-        report("groups whose offsets were committed: " + cluster.commitOffsets());
-        cluster.abortOpenTransactions(this::report);
-    }
-
-    /**
-     * Gives the new cluster the cutover marker that {@code init} would write. This comes after tiered storage has
-     * resumed, so that a problem with the marker does not keep clients from their records.
-     */
-    private void writeMarker(String clusterId) {
-        ClusterRecord cluster = target().clusters().get(clusterId);
-        try (Brokers kafka = context().brokers().connect(brokers.required())) {
-            MarkerStatus status = MarkerStatus.read(target().administration(), target().listing(), cluster, kafka);
-            boolean isMissing = status.kind() == MarkerStatus.Kind.MISSING;
-            if (status.kind() == MarkerStatus.Kind.NEVER_WRITTEN || (isMissing && !kafka.hasMetadataTopic())) {
-                createMarkedTopic(kafka, cluster);
-            } else if (isMissing && !CutoverMarker.topicHasHistory(kafka)) {
-                // An earlier run was interrupted after it had created the topic, or the brokers have auto-created it.
-                CutoverMarker.expiryWarning(kafka).ifPresent(progress()::warning);
-                CutoverMarker.putFirst(kafka, Optional.empty(), target().clusters(), cluster);
-                report(CutoverMarker.WRITTEN);
-            } else if (status.kind() != MarkerStatus.Kind.FINE) {
-                progress().warning(status.text() + ". Run 'shelfmark repair' to see the next step");
-                if (status.kind() != MarkerStatus.Kind.NOT_CONFIGURED) {
-                    exitWith(ExitCode.REFUSED.code());
-                }
-            }
-        } catch (CommandException e) {
-            throw CommandException.as(
-                    e,
-                    "cluster " + clusterId + " is ready, but has no cutover marker yet: " + e.getMessage()
-                            + ". Run this command again");
+        logs.requireRestored();
+        SavedRecords records = new SavedRecords(cluster, plan, brokers.forKafkasTools());
+        List<SavedRecords.Pending> pending = records.pending();
+        requireNoEarlyClient(pending);
+        for (SavedRecords.Pending each : pending) {
+            records.write(each);
+            report(each.topic().name() + ": wrote "
+                    + Formats.count(each.missing().size(), "saved record"));
+        }
+        report("groups whose offsets were committed: " + new GroupOffsets(cluster, plan).commit());
+        new OpenTransactions(cluster, plan).abortAll(this::report);
+        if (plan.minInSyncReplicas() > 0) {
+            String key = TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG;
+            cluster.configure(
+                    "set the default of " + key,
+                    new ConfigResource(ConfigResource.Type.BROKER, ""),
+                    Map.of(key, Integer.toString(plan.minInSyncReplicas())));
+            report("set the cluster's default to " + key + "=" + plan.minInSyncReplicas());
         }
     }
 
-    private void createMarkedTopic(Brokers kafka, ClusterRecord cluster) {
-        Optional<Integer> partitions = ExpectedPartitions.of(kafka);
-        if (partitions.isPresent()) {
-            CutoverMarker.putFirst(kafka, partitions, target().clusters(), cluster);
-            report(CutoverMarker.WRITTEN);
-        } else {
-            progress()
-                    .next("the cutover marker was not written, because the brokers hide the value of their "
-                            + MetadataTopic.PARTITIONS_SETTING
-                            + ". Run 'shelfmark init --metadata-topic-partitions N' with that value");
-            exitWith(ExitCode.REFUSED.code());
+    private void requireNoEarlyClient(List<SavedRecords.Pending> pending) {
+        List<String> written = pending.stream()
+                .filter(each -> each.foreign() > 0)
+                .map(each -> Formats.count(each.foreign(), "record") + " to "
+                        + each.topic().name())
+                .toList();
+        if (!written.isEmpty() && !replaceRecords) {
+            throw CommandException.refused("a client wrote " + Formats.some(written)
+                            + " before the restore had finished, so the saved records were not written")
+                    .withSteps(List.of(
+                            "Stop that client, and check its records, which may for example have reused a schema id.",
+                            "Let the saved records replace those with the same key:\n"
+                                    + SameCommand.with(spec, REPLACE)));
         }
     }
 
     /** Shows what the saved retention would delete, and applies it if {@code --resume-retention} was given. */
-    private void handleRetention(Plan plan, RestoredCluster cluster, RowTransfer catalogue) {
-        List<RetentionChange> all = cluster.planRetention();
+    private void handleRetention(NewCluster cluster, Plan plan, Brokers ready) {
+        SuspendedRetention retention = new SuspendedRetention(cluster, plan);
+        List<RetentionChange> all = retention.changes();
         showUnchangedRetention(all);
         List<RetentionChange> changes = all.stream()
                 .filter(RetentionChange::changesAnything)
@@ -204,15 +223,36 @@ public final class RestoreFinishCommand extends ToolCommand {
                 .toList();
         List<RetentionChange> limiting =
                 changes.stream().filter(change -> !change.toSet().isEmpty()).toList();
+        RetentionForecast forecast = new RetentionForecast(
+                cluster, ready, target().store(), plan.clusterId(), context().now());
+        List<Loss> losses = new ArrayList<>();
         for (RetentionChange change : limiting) {
-            RetentionChange.Expiry expiry = catalogue.forecast(plan.clusterId(), change);
+            RetentionForecast.Expiry expiry = forecast.of(change);
             report(change.topic().name() + ": " + Formats.some(change.toSet().entrySet()) + " " + expiry.describe());
+            losses.addAll(expiry.losses());
         }
         if (resumeRetention) {
-            cluster.resumeRetention(changes);
-            report("resumed the retention of " + Formats.count(limiting.size(), "topic"));
+            giveUp(cluster, losses, () -> {
+                retention.resume(changes);
+                report("resumed the retention of " + Formats.count(limiting.size(), "topic"));
+            });
         } else if (!limiting.isEmpty()) {
-            report("retention is still suspended; add --resume-retention to apply these limits");
+            report("retention is still suspended; when your groups have caught up, apply these limits with:");
+            report("    " + SameCommand.with(spec, RESUME));
+        }
+    }
+
+    /**
+     * The expiring records can still be read, so a group that has not read them is refused even if it is stopped. Only a
+     * group that the operator has accepted is moved to the new log start, from which it would otherwise skip to the end.
+     */
+    private void giveUp(NewCluster cluster, List<Loss> losses, Runnable resume) {
+        GroupGuard guard = new GroupGuard(new KafkaGroups(cluster.kafka()), skipping, progress());
+        guard.requirePassed(losses.stream()
+                .map(loss -> Loss.ofReadableRecords(loss.partition(), loss.logStart(), loss.end()))
+                .toList());
+        if (!guard.giveUp(losses, resume)) {
+            exitWith(ExitCode.REFUSED.code());
         }
     }
 

@@ -28,12 +28,12 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A partition that loses its leader between two steps of {@code restore finish} makes no step flood the brokers. */
 @Execution(ExecutionMode.CONCURRENT)
-final class RestoredClusterTest {
+final class NewClusterTest {
 
     @AutoClose
     private final BrokerStandIn broker = new BrokerStandIn();
 
-    RestoredClusterTest() throws IOException {
+    NewClusterTest() throws IOException {
         broker.leaders.put("orders", List.of(NO_LEADER));
         broker.leaders.put("__consumer_offsets", List.of(NO_LEADER, NO_LEADER, NO_LEADER));
     }
@@ -58,12 +58,12 @@ final class RestoredClusterTest {
                 0);
     }
 
-    private void assertWaitsFor(String partition, Consumer<RestoredCluster> step) {
+    private void assertWaitsFor(String partition, Consumer<NewCluster> step) {
         Properties settings = new Properties();
         settings.setProperty("default.api.timeout.ms", "5000");
         ProgressDisplay progress = new ProgressDisplay(new PrintWriter(new StringWriter()), false, System::nanoTime);
         try (KafkaClients kafka = new KafkaClients(new KafkaConnection(broker.address(), settings), progress)) {
-            RestoredCluster cluster = new RestoredCluster(kafka, plan(), Duration.ZERO, progress, () -> false);
+            NewCluster cluster = new NewCluster(kafka, Duration.ZERO, progress, () -> false);
 
             Throwable failure = catchThrowable(() -> step.accept(cluster));
 
@@ -74,16 +74,16 @@ final class RestoredClusterTest {
 
     @Test
     void theCheckOfTheLogs() {
-        assertWaitsFor("orders-0", RestoredCluster::requireRestoredLogs);
+        assertWaitsFor("orders-0", cluster -> new RestoredLogs(cluster, plan()).requireRestored());
     }
 
     @Test
     void theSearchForOpenTransactions() {
-        assertWaitsFor("orders-0", cluster -> cluster.abortOpenTransactions(line -> {}));
+        assertWaitsFor("orders-0", cluster -> new OpenTransactions(cluster, plan()).abortAll(line -> {}));
     }
 
     @Test
     void aGroupWaitsOnlyForThePartitionThatStoresIt() {
-        assertWaitsFor("__consumer_offsets-1", RestoredCluster::commitOffsets);
+        assertWaitsFor("__consumer_offsets-1", cluster -> new GroupOffsets(cluster, plan()).commit());
     }
 }

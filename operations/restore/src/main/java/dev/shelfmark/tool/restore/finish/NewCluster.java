@@ -1,0 +1,133 @@
+package dev.shelfmark.tool.restore.finish;
+
+import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.tool.restore.files.Plan;
+import dev.shelfmark.tool.support.console.ProgressDisplay;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.KafkaClients;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.RetriableException;
+
+/**
+ * Sends the requests of {@code restore finish}. The brokers may still be starting, so every request is repeated after a
+ * retriable error.
+ *
+ * @param timeout how long to wait at each step
+ */
+record NewCluster(KafkaClients kafka, Duration timeout, ProgressDisplay progress, BooleanSupplier stopped) {
+    static final Duration PAUSE = Duration.ofMillis(200);
+
+    /** The way out if a node has not started from its restored directories. */
+    static final List<String> START_AGAIN = List.of(
+            "Stop all nodes, and empty their directories.",
+            "Copy the restored directories again, with their hidden files.",
+            "Start the nodes, and run this command again.");
+
+    Admin admin() {
+        return kafka.admin();
+    }
+
+    /** Waits until a condition holds, and returns whether it does. */
+    boolean await(String step, BooleanSupplier condition) {
+        AtomicBoolean holds = new AtomicBoolean();
+        Deadline.in(timeout).await(PAUSE, () -> {
+            showStep(step);
+            holds.set(condition.getAsBoolean());
+            return holds.get();
+        });
+        return holds.get();
+    }
+
+    /**
+     * Sends a request until it succeeds, or fails for good.
+     *
+     * @param action completes "the brokers could not"
+     */
+    <T> T call(String action, Supplier<Future<T>> request) {
+        List<T> answer = new ArrayList<>();
+        AtomicReference<CommandException> failure = new AtomicReference<>();
+        boolean isAnswered = await("waiting to " + action, () -> {
+            try {
+                return answer.add(kafka.get(action, request.get()));
+            } catch (CommandException e) {
+                if (!(e.getCause() instanceof RetriableException)) {
+                    throw e;
+                }
+                failure.set(e);
+                return false;
+            }
+        });
+        if (!isAnswered) {
+            throw Objects.requireNonNull(failure.get());
+        }
+        return answer.get(0);
+    }
+
+    /**
+     * Like {@link #call}, for a request that goes to the leaders of some partitions.
+     *
+     * @param request receives its time limit in milliseconds
+     */
+    <T> T callLeaders(String action, Collection<TopicPartition> partitions, IntFunction<Future<T>> request) {
+        return call(
+                action,
+                () -> request.apply(kafka.awaitLeaders(action, partitions).timeoutMs()));
+    }
+
+    List<Integer> runningBrokers() {
+        return call("list the brokers", () -> admin().describeCluster().nodes()).stream()
+                .map(broker -> broker.id())
+                .toList();
+    }
+
+    Function<Plan.Partition, ListOffsetsResultInfo> offsets(List<Plan.Partition> partitions, OffsetSpec which) {
+        var asked = partitions.stream().collect(Collectors.toMap(Plan.Partition::name, partition -> which));
+        var found = callLeaders(
+                "list offsets",
+                asked.keySet(),
+                timeoutMs -> admin().listOffsets(asked, new ListOffsetsOptions().timeoutMs(timeoutMs))
+                        .all());
+        return partition -> Objects.requireNonNull(found.get(partition.name()));
+    }
+
+    /** Sets some settings of a topic, a group or the brokers, and leaves the others as they are. */
+    void configure(String action, ConfigResource resource, Map<String, String> settings) {
+        Collection<AlterConfigOp> operations = settings.entrySet().stream()
+                .map(each ->
+                        new AlterConfigOp(new ConfigEntry(each.getKey(), each.getValue()), AlterConfigOp.OpType.SET))
+                .toList();
+        call(
+                action,
+                () -> admin().incrementalAlterConfigs(Map.of(resource, operations))
+                        .all());
+    }
+
+    /** Shows what the command is doing, and fails if it has been asked to stop. */
+    void showStep(String text) {
+        if (stopped.getAsBoolean()) {
+            throw CommandException.refused("stopped; run this again to finish the restore");
+        }
+        progress.showStatus(() -> text);
+    }
+}
