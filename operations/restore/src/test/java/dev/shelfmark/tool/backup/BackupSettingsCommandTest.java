@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which file a backup replaces during an outage. The offsets come from the shell's brokers, and the rest from a stand-in. */
+/** Which file a backup replaces during an outage, or after a loss. The offsets come from the shell's brokers, and the rest from a stand-in. */
 final class BackupSettingsCommandTest {
 
     private static final String GROUPS = "__consumer_offsets";
@@ -41,16 +42,20 @@ final class BackupSettingsCommandTest {
 
     BackupSettingsCommandTest(@TempDir Path directory) throws IOException {
         shell = new Shell(directory);
-        file = directory.resolve("settings.json");
-        incomplete = directory.resolve("settings.json.incomplete");
+        file = directory.resolve("my settings.json");
+        incomplete = directory.resolve("my settings.json.incomplete");
+        broker.coordinates = true;
         broker.leaders.put("orders", List.of(1));
         broker.leaders.put(GROUPS, List.of(1, 1));
         shell.brokers.logRanges.put(ORDERS, new LogRange(150, 0, 200));
     }
 
-    private Result backUp() {
+    private Result backUp(String... more) {
         shell.now = shell.now.plusSeconds(60);
-        return shell.run("backup-settings --bootstrap-server " + broker.address(), "--file=" + file);
+        return shell.run(Stream.concat(
+                        Stream.of("backup-settings --bootstrap-server " + broker.address(), "--file=" + file),
+                        Stream.of(more))
+                .toArray(String[]::new));
     }
 
     private static SettingsBackup read(Path backup) {
@@ -74,7 +79,7 @@ final class BackupSettingsCommandTest {
         Result result = backUp().exits(1);
 
         assertThat(file).hasBinaryContent(good);
-        assertThat(logIn(incomplete)).isEqualTo(SettingsBackup.Log.UNKNOWN);
+        assertThat(logIn(incomplete)).isEqualTo(logIn(file));
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(incomplete)))
                 .isEqualTo("rw-------");
         assertThat(result.warnings())
@@ -118,13 +123,149 @@ final class BackupSettingsCommandTest {
         assertThat(incomplete).doesNotExist();
     }
 
+    /** Runs a backup that must leave the file alone, and returns its errors. */
+    private String isKeptOut() throws IOException {
+        byte[] good = Files.readAllBytes(file);
+        Result result = backUp();
+        assertThat(file).hasBinaryContent(good);
+        assertThat(read(incomplete).takenAtMs()).isEqualTo(shell.now.toEpochMilli());
+        return result.exits(1).err();
+    }
+
     @Test
-    void shareGroupsAreOnlyAWarning() {
-        broker.shareGroups.add("workers");
+    void aLogThatHasShrunkIsSavedOnlyByTheAdvisedCommand() throws IOException {
+        backUp().exits(0);
+        byte[] good = Files.readAllBytes(file);
+        shell.brokers.logRanges.put(ORDERS, new LogRange(0, 0, 3));
 
-        assertThat(backUp().exits(0).warnings()).singleElement().asString().contains("share groups", "workers");
+        assertThat(isKeptOut())
+                .contains("orders-0 (at 3 instead of 200)")
+                .contains(" shelfmark backup-settings --bootstrap-server " + broker.address() + " '--file=" + file
+                        + "' --accept-loss\n");
 
-        assertThat(read(file).groups()).isEmpty();
+        backUp("--accept-loss").exits(0);
+        assertThat(logIn(file)).isEqualTo(new SettingsBackup.Log(0, 3));
+        assertThat(Path.of(file + ".20260503T101630.000Z")).hasBinaryContent(good);
+        backUp().exits(0);
+    }
+
+    @Test
+    void anUnknownEndDoesNotHideThatTheLogShrinks() throws IOException {
+        backUp().exits(0);
+        shell.brokers.unanswered.put(ORDERS, OffsetKind.END);
+        backUp().exits(0);
+        shell.brokers.unanswered.clear();
+        shell.brokers.logRanges.put(ORDERS, new LogRange(150, 0, 180));
+
+        assertThat(isKeptOut()).contains("at 180 instead of 200");
+    }
+
+    @Test
+    void aLogStartFollowsExpiryButIsNotSetBack() {
+        backUp().exits(0);
+        shell.brokers.logRanges.put(ORDERS, new LogRange(200, 0, 200));
+        backUp().exits(0);
+        shell.brokers.logRanges.put(ORDERS, new LogRange(100, 0, 210));
+
+        assertThat(backUp().exits(0).warnings()).isEmpty();
+
+        assertThat(logIn(file)).isEqualTo(new SettingsBackup.Log(200, 210));
+    }
+
+    @Test
+    void oneGroupMayGoButNotAll() throws IOException {
+        broker.groups.put("billing", 160L);
+        broker.groups.put("shipping", 170L);
+        backUp().exits(0);
+        broker.groups.remove("shipping");
+        backUp().exits(0);
+        assertThat(read(file).groups()).containsOnlyKeys("billing");
+
+        broker.groups.clear();
+
+        assertThat(isKeptOut()).contains("all groups have lost their offsets", "--accept-loss");
+    }
+
+    @Test
+    void aSavedGroupStaysWhileKafkaListsItNowhere() {
+        broker.groups.put("billing", 160L);
+        broker.groups.put("shipping", 170L);
+        backUp().exits(0);
+        broker.unlisted.add("billing");
+        broker.groups.put("billing", 165L);
+
+        backUp().exits(0);
+
+        assertThat(read(file).groups().get("billing"))
+                .map(SettingsBackup.Position::offset)
+                .containsExactly(165L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aNewGroupIsFoundAlthoughOneListOmitsIt(int listing) {
+        broker.groups.put("billing", 160L);
+        broker.onRequest = request -> {
+            broker.unlisted.clear();
+            if (broker.requests.count(ApiKeys.LIST_GROUPS) == listing) {
+                broker.unlisted.add("billing");
+            }
+        };
+
+        backUp().exits(0);
+
+        assertThat(read(file).groups()).containsOnlyKeys("billing");
+    }
+
+    @Test
+    void anOutageIsNoticedByALoginThatCannotSeeTheGroupsLeaders() throws IOException {
+        broker.hidden.add(GROUPS);
+        broker.groups.put("billing", 160L);
+        broker.groups.put("shipping", 170L);
+        backUp().exits(0);
+        broker.unlisted.add("billing");
+        broker.onRequest = request -> broker.coordinates = broker.requests.count(ApiKeys.OFFSET_FETCH) < 2;
+
+        assertThat(isKeptOut()).contains("groups billing, because their coordinator does not answer");
+    }
+
+    @Test
+    void hiddenTopicsAndGroupsAreNotTakenForDeletedOnes() throws IOException {
+        broker.leaders.put("payments", List.of(1));
+        broker.leaders.put("retired", List.of(1));
+        broker.groups.put("billing", 160L);
+        broker.groups.put("shipping", 170L);
+        backUp().exits(0);
+        broker.leaders.remove("retired");
+        backUp().exits(0);
+
+        broker.hidden.addAll(List.of("payments", "billing"));
+
+        assertThat(isKeptOut()).contains("describe the topics payments.", "describe the groups billing.");
+    }
+
+    @Test
+    void anOutageCannotBeAccepted() {
+        backUp().exits(0);
+        long good = shell.now.toEpochMilli();
+        loseGroups();
+
+        backUp("--accept-loss").exits(1);
+
+        assertThat(read(file).takenAtMs()).isEqualTo(good);
+    }
+
+    @Test
+    void anEmptiedClusterDoesNotReplaceTheBackupOfALongOutage() {
+        backUp().exits(0);
+        loseGroups();
+        shell.brokers.logRanges.put(ORDERS, new LogRange(150, 0, 900));
+        backUp().exits(1);
+        shell.brokers.logRanges.put(ORDERS, new LogRange(0, 0, 0));
+
+        assertThat(backUp().exits(1).err()).contains("so it was not saved");
+
+        assertThat(logIn(incomplete)).isEqualTo(new SettingsBackup.Log(150, 900));
     }
 
     /** A position that is newer than the saved state would make an application skip the records in between. */
@@ -146,7 +287,7 @@ final class BackupSettingsCommandTest {
 
         shell.brokers.unanswered.put(ORDERS, OffsetKind.END);
         backUp().exits(0);
-        assertThat(logIn(file)).isEqualTo(SettingsBackup.Log.withoutEnd(0));
+        assertThat(logIn(file)).isEqualTo(new SettingsBackup.Log(0, 200));
     }
 
     @Test

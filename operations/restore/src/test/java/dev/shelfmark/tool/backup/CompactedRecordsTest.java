@@ -22,15 +22,6 @@ class CompactedRecordsTest {
     }
 
     @Test
-    void earlyClientRecordsAreDistinguishedFromSavedOnesAndTombstones() {
-        add(0, "a", "saved");
-
-        assertThat(CompactedRecords.unsaved(records.toList()))
-                .accepts(record(0, "a", "other"), record(0, "b", "saved"), record(1, "a", "saved"))
-                .rejects(record(0, "a", "saved"), record(0, "noop", null));
-    }
-
-    @Test
     void theLastValueOfEachKeyStaysInItsPlaceInTheLog() {
         add(0, "a", "replaced");
         add(0, "b", "first");

@@ -184,9 +184,9 @@ final class SilentLeadersBrokerTest {
         assertThat(run("backup-settings --file " + file).exits(0).output())
                 .contains("the backup lacks offsets of " + cause, "partitions with unknown offsets: 1");
         assertThat(JSON.readTree(file.toFile()).path("topics"))
-                .map(topic ->
-                        text(topic, "name") + " " + topic.path("partitions").path(0))
-                .containsExactlyInAnyOrder("damaged {\"start\":0,\"end\":200}", "stuck {\"start\":5,\"end\":-1}");
+                .map(topic -> text(topic, "name") + " " + topic.at("/partitions/0/start") + " to "
+                        + topic.at("/partitions/0/end"))
+                .containsExactlyInAnyOrder("damaged 0 to 200", "stuck 5 to -1");
     }
 
     private static void awaitLog(RunningMonitor monitor, String... texts) {

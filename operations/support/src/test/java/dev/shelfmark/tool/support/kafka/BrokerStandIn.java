@@ -27,6 +27,8 @@ import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
@@ -36,6 +38,11 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -49,7 +56,7 @@ import org.apache.kafka.common.requests.RequestUtils;
 import org.apache.kafka.common.requests.ResponseHeader;
 
 /**
- * Answers Kafka's real admin client as broker 1 of a cluster without consumer groups would, and counts the requests. Every log
+ * Answers Kafka's real admin client as broker 1 of a cluster would, and counts the requests. Every log
  * reaches from {@link #START} to {@link #END}.
  */
 public final class BrokerStandIn implements AutoCloseable {
@@ -65,10 +72,17 @@ public final class BrokerStandIn implements AutoCloseable {
     /** The leader of each partition, by topic. */
     public final Map<String, List<Integer>> leaders = new ConcurrentHashMap<>();
 
-    /** The topics that the client may not describe. */
+    /** The topics and groups that the client may not describe. */
     public final Set<String> hidden = ConcurrentHashMap.newKeySet();
 
-    public final Set<String> shareGroups = ConcurrentHashMap.newKeySet();
+    /** The consumer groups, each with its offset in partition 0 of {@code orders}. */
+    public final Map<String, Long> groups = new ConcurrentHashMap<>();
+
+    /** The groups that the list omits, as it does while their coordinator moves. */
+    public final Set<String> unlisted = ConcurrentHashMap.newKeySet();
+
+    /** Whether the broker names itself as the groups' coordinator. */
+    public volatile boolean coordinates;
 
     /** The error with which the broker answers a lookup of a topic. */
     public final Map<String, Errors> topicErrors = new ConcurrentHashMap<>();
@@ -101,7 +115,11 @@ public final class BrokerStandIn implements AutoCloseable {
             ApiKeys.DESCRIBE_ACLS, request -> new DescribeAclsResponseData(),
             ApiKeys.DESCRIBE_CLIENT_QUOTAS, request -> new DescribeClientQuotasResponseData(),
             ApiKeys.LIST_GROUPS, request -> groups(),
-            ApiKeys.FIND_COORDINATOR, request -> refusal(request, Errors.COORDINATOR_NOT_AVAILABLE));
+            ApiKeys.FIND_COORDINATOR,
+                    request -> coordinates
+                            ? coordinators((FindCoordinatorRequestData) request.data())
+                            : refusal(request, Errors.COORDINATOR_NOT_AVAILABLE),
+            ApiKeys.OFFSET_FETCH, request -> committed((OffsetFetchRequestData) request.data()));
 
     public BrokerStandIn() throws IOException {
         this("127.0.0.1");
@@ -213,11 +231,38 @@ public final class BrokerStandIn implements AutoCloseable {
 
     private ApiMessage groups() {
         return new ListGroupsResponseData()
-                .setGroups(shareGroups.stream()
-                        .map(id -> new ListGroupsResponseData.ListedGroup()
-                                .setGroupId(id)
-                                .setGroupType("share"))
+                .setGroups(groups.keySet().stream()
+                        .filter(id -> !unlisted.contains(id) && !hidden.contains(id))
+                        .map(id -> new ListGroupsResponseData.ListedGroup().setGroupId(id))
                         .toList());
+    }
+
+    private ApiMessage coordinators(FindCoordinatorRequestData request) {
+        return new FindCoordinatorResponseData()
+                .setCoordinators(request.coordinatorKeys().stream()
+                        .map(id -> new FindCoordinatorResponseData.Coordinator()
+                                .setKey(id)
+                                .setErrorCode(
+                                        (hidden.contains(id) ? Errors.GROUP_AUTHORIZATION_FAILED : Errors.NONE).code())
+                                .setNodeId(1)
+                                .setHost(advertised.host())
+                                .setPort(advertised.port()))
+                        .toList());
+    }
+
+    private ApiMessage committed(OffsetFetchRequestData request) {
+        OffsetFetchResponseData answer = new OffsetFetchResponseData();
+        request.groups().forEach(asked -> {
+            var group = new OffsetFetchResponseGroup().setGroupId(asked.groupId());
+            Long offset = groups.get(asked.groupId());
+            if (offset != null) {
+                var partition = new OffsetFetchResponsePartitions().setCommittedOffset(offset);
+                group.topics()
+                        .add(new OffsetFetchResponseTopics().setName("orders").setPartitions(List.of(partition)));
+            }
+            answer.groups().add(group);
+        });
+        return answer;
     }
 
     private static ApiMessage settings(DescribeConfigsRequestData request) {

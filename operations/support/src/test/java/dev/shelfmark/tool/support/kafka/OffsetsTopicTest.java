@@ -1,4 +1,4 @@
-package dev.shelfmark.tool.backup;
+package dev.shelfmark.tool.support.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,0 +1,102 @@
+package dev.shelfmark.tool.backup;
+
+import dev.shelfmark.tool.restore.files.SettingsBackup;
+import dev.shelfmark.tool.restore.files.SettingsBackup.Log;
+import dev.shelfmark.tool.restore.files.SettingsBackup.Topic;
+import dev.shelfmark.tool.support.console.Formats;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Compares a new backup with the saved one. After a disaster, a scheduled backup may find an emptied cluster at the old
+ * address, even with the old cluster id and topic ids, and would otherwise destroy the file that the restore needs.
+ */
+final class Succession {
+    private Succession() {}
+
+    /**
+     * Returns what would be lost if {@code next} replaced {@code saved}, other than by expiry or by the deletion of some
+     * topics or groups.
+     *
+     * @param withRecords the topics of {@code --save-records}
+     */
+    static List<String> losses(SettingsBackup saved, SettingsBackup next, Set<String> withRecords) {
+        Map<String, Topic> current = byId(next.topics());
+        List<Topic> remaining = saved.topics().stream()
+                .filter(topic -> current.containsKey(topic.id()))
+                .toList();
+        List<String> losses = new ArrayList<>();
+        if (remaining.isEmpty() && !saved.topics().isEmpty()) {
+            losses.add("the brokers show none of the saved topics");
+        }
+        List<String> shrunk = shrunkLogs(saved, current);
+        if (!shrunk.isEmpty()) {
+            losses.add("these logs end earlier than in the saved backup: " + Formats.some(shrunk));
+        }
+        // Kafka deletes a topic's offsets together with the topic.
+        Set<String> names = remaining.stream().map(Topic::name).collect(Collectors.toSet());
+        if (positions(saved).anyMatch(position -> names.contains(position.topic()))
+                && positions(next).findAny().isEmpty()) {
+            losses.add("all groups have lost their offsets");
+        }
+        for (Topic topic : saved.topics()) {
+            boolean exists = current.containsKey(topic.id());
+            if (!topic.records().isEmpty() && exists != withRecords.contains(topic.name())) {
+                losses.add("the saved records of " + topic.name() + " would be dropped, because "
+                        + (exists ? "--save-records no longer names the topic" : "the topic was deleted"));
+            }
+        }
+        return losses;
+    }
+
+    private static List<String> shrunkLogs(SettingsBackup saved, Map<String, Topic> current) {
+        List<String> shrunk = new ArrayList<>();
+        for (Topic before : saved.topics()) {
+            Topic now = current.getOrDefault(before.id(), before);
+            for (int number = 0; number < now.partitions().size(); number++) {
+                Log log = now.partitions().get(number);
+                if (hasShrunk(logOf(before, number), log)) {
+                    shrunk.add(now.name() + "-" + number + " (at " + log.end() + " instead of "
+                            + logOf(before, number).end() + ")");
+                }
+            }
+        }
+        return shrunk;
+    }
+
+    /**
+     * Completes a log's offsets with the saved ones, which never decrease in a healthy log. A broker that is killed can
+     * forget a recent log start offset, and a restore would then bring back deleted records. An unknown end keeps its
+     * saved value too, or the next backup could not tell that the log has shrunk.
+     */
+    static Log continued(Log saved, Log now) {
+        if (hasShrunk(saved, now)) {
+            return now;
+        }
+        long start = Math.max(saved.start(), now.start());
+        long end = now.hasEnd() || !saved.hasEnd() ? now.end() : Math.max(start, saved.end());
+        long tieredEnd = Math.max(saved.tieredEnd(), now.tieredEnd());
+        return new Log(start, end, tieredEnd > start ? tieredEnd : -1);
+    }
+
+    private static boolean hasShrunk(Log saved, Log now) {
+        return now.hasEnd() && now.end() < Math.max(saved.start(), saved.end());
+    }
+
+    static Log logOf(Topic topic, int partition) {
+        return partition < topic.partitions().size() ? topic.partitions().get(partition) : Log.UNKNOWN;
+    }
+
+    static Map<String, Topic> byId(List<Topic> topics) {
+        return topics.stream().collect(Collectors.toMap(Topic::id, topic -> topic, (first, second) -> first));
+    }
+
+    private static Stream<SettingsBackup.Position> positions(SettingsBackup backup) {
+        return Stream.concat(backup.groups().values().stream(), backup.shareGroups().values().stream())
+                .flatMap(List::stream);
+    }
+}

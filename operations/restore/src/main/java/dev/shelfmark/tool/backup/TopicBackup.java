@@ -1,0 +1,235 @@
+package dev.shelfmark.tool.backup;
+
+import com.google.common.collect.Iterables;
+import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.tool.restore.files.SettingsBackup;
+import dev.shelfmark.tool.restore.files.SettingsBackup.Log;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.console.Messages;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Acls;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.KafkaClients;
+import dev.shelfmark.tool.support.kafka.MetadataTopic;
+import dev.shelfmark.tool.support.kafka.OffsetKind;
+import dev.shelfmark.tool.support.kafka.TolerantLeaders;
+import dev.shelfmark.tool.support.kafka.TopicInfo;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+
+/** Reads the topics for a backup, with their settings, their offsets and the records of {@code --save-records}. */
+record TopicBackup(
+        KafkaClients kafka, Brokers cluster, SettingsBackup saved, Shortfalls shortfalls, Messages messages) {
+    /**
+     * The settings that decide which records a topic accepts, which time they get, and when they are deleted. We save
+     * them even if a topic inherits them, because the new cluster may have different defaults.
+     */
+    private static final Set<String> ALWAYS_SAVED = Set.of(
+            "min.insync.replicas",
+            "max.message.bytes",
+            "message.timestamp.type",
+            "cleanup.policy",
+            "retention.ms",
+            "retention.bytes",
+            "local.retention.ms",
+            "local.retention.bytes",
+            "delete.retention.ms",
+            "min.compaction.lag.ms");
+
+    /**
+     * Returns the topics by name.
+     *
+     * @param wait how long to wait for the open transactions in all of {@code withRecords} together
+     */
+    List<SettingsBackup.Topic> read(Set<String> withRecords, Duration wait) {
+        Set<String> names = new TreeSet<>(kafka.topics().keySet());
+        names.remove(MetadataTopic.NAME);
+        requireKnown(withRecords, names);
+        reportHidden(names);
+        List<TopicDescription> described = new ArrayList<>();
+        Iterables.partition(names, KafkaClients.PER_REQUEST).forEach(batch -> described.addAll(kafka.describe(batch)));
+        if (described.size() < names.size()) {
+            throw CommandException.kafka("topics are being created or deleted; try again", null);
+        }
+        Function<String, TopicInfo> settings = kafka.settings(names);
+        Map<TopicPartition, Log> logs = logs(described, settings);
+        Map<String, SettingsBackup.Topic> before = Succession.byId(saved.topics());
+        Deadline transactions = Deadline.in(wait);
+        List<SettingsBackup.Topic> topics = new ArrayList<>();
+        for (TopicDescription topic : described) {
+            TopicInfo info = settings.apply(topic.name());
+            if (info.config().entries().isEmpty()) {
+                throw CommandException.kafka(
+                        "the topic " + topic.name() + " is being created or deleted; try again", null);
+            }
+            String id = topic.topicId().toString();
+            SettingsBackup.Topic earlier = before.get(id);
+            List<Log> partitions = KafkaClients.partitions(topic).stream()
+                    .map(partition -> Succession.continued(
+                            earlier == null ? Log.UNKNOWN : Succession.logOf(earlier, partition.partition()),
+                            logs.getOrDefault(partition, Log.UNKNOWN)))
+                    .toList();
+            topics.add(new SettingsBackup.Topic(
+                    topic.name(),
+                    id,
+                    replicationFactor(topic),
+                    settings(info.config()),
+                    inherited(info.config()),
+                    partitions,
+                    withRecords.contains(topic.name()) ? records(topic, info, logs, transactions) : List.of()));
+        }
+        return topics;
+    }
+
+    /** A missing topic whose records were saved is no typo, but a loss that {@link Succession} reports. */
+    private void requireKnown(Set<String> withRecords, Set<String> names) {
+        for (String name : withRecords) {
+            if (!names.contains(name) && !hasSavedRecords(name)) {
+                throw CommandException.usage("--save-records: the brokers show no topic " + name);
+            }
+        }
+    }
+
+    private boolean hasSavedRecords(String name) {
+        return saved.topics().stream()
+                .anyMatch(topic -> topic.name().equals(name) && !topic.records().isEmpty());
+    }
+
+    /** Tells hidden topics from deleted ones, because Kafka's list omits both, and so do the groups' offsets. */
+    private void reportHidden(Set<String> shown) {
+        List<String> gone = saved.topics().stream()
+                .map(SettingsBackup.Topic::name)
+                .filter(name -> !shown.contains(name))
+                .toList();
+        Set<String> hidden = new TreeSet<>();
+        for (List<String> batch : Iterables.partition(gone, KafkaClients.PER_REQUEST)) {
+            kafka.admin().describeTopics(batch).topicNameValues().forEach((name, answer) -> {
+                try {
+                    kafka.getUnless(UnknownTopicOrPartitionException.class, "describe the topic " + name, answer);
+                } catch (CommandException e) {
+                    if (!(e.getCause() instanceof TopicAuthorizationException)) {
+                        throw e;
+                    }
+                    hidden.add(name);
+                }
+            });
+        }
+        if (!hidden.isEmpty()) {
+            shortfalls
+                    .losses()
+                    .add("this login may no longer describe the topics " + Formats.some(hidden) + ". " + Acls.ADVICE);
+        }
+    }
+
+    /** Does without some offsets rather than fail, because a cluster in trouble needs its backup most. */
+    private Map<TopicPartition, Log> logs(List<TopicDescription> topics, Function<String, TopicInfo> settings) {
+        TolerantLeaders leaders = new TolerantLeaders(cluster);
+        Set<TopicPartition> partitions = topics.stream()
+                .flatMap(topic -> KafkaClients.partitions(topic).stream())
+                .collect(Collectors.toSet());
+        Map<TopicPartition, Long> starts = leaders.logStarts(partitions);
+        var ranges = leaders.logRanges(partitions);
+        Map<TopicPartition, Long> tieredEnds = tieredEnds(partitions.stream()
+                .filter(partition -> settings.apply(partition.topic()).tiered() && !leaders.isUnanswered(partition))
+                .collect(Collectors.toSet()));
+        Map<TopicPartition, Log> logs = new HashMap<>();
+        // A known start is kept even if the end is unknown, or a restore would bring back records that were deleted.
+        ranges.forEach((partition, range) -> logs.put(
+                partition,
+                range.start() < 0
+                        ? Log.withoutEnd(Math.max(0, starts.getOrDefault(partition, 0L)))
+                        : new Log(range.start(), range.end(), tieredEnds.getOrDefault(partition, -1L))));
+        Predicate<TopicPartition> hasStart = partition -> starts.getOrDefault(partition, -1L) >= 0;
+        leaders.explain(hasStart).forEach(why -> messages.warning("the backup lacks offsets of " + why));
+        leaders.explain(hasStart.negate())
+                .forEach(why -> shortfalls.outages().add("the backup lacks the log start offset of " + why));
+        return logs;
+    }
+
+    /** Whatever precedes the local log is tiered, and that is all that a new leader or one before Kafka 3.9 can tell. */
+    private Map<TopicPartition, Long> tieredEnds(Set<TopicPartition> partitions) {
+        Map<TopicPartition, Long> ends = new HashMap<>();
+        if (partitions.isEmpty()) {
+            return ends;
+        }
+        cluster.askLeaders(partitions, OffsetKind.LOCAL_START)
+                .forEach((partition, answer) -> ends.put(partition, answer.offset()));
+        try {
+            cluster.askLeaders(partitions, OffsetKind.LATEST_TIERED)
+                    .forEach((partition, answer) -> ends.merge(partition, answer.offset() + 1, Math::max));
+        } catch (CommandException e) {
+            if (!(e.getCause() instanceof UnsupportedVersionException)) {
+                throw e;
+            }
+        }
+        return ends;
+    }
+
+    private List<SettingsBackup.SavedRecord> records(
+            TopicDescription topic, TopicInfo info, Map<TopicPartition, Log> logs, Deadline transactions) {
+        if (!info.cleanupPolicy().contains(TopicConfig.CLEANUP_POLICY_COMPACT)) {
+            throw CommandException.usage("--save-records: the topic " + topic.name()
+                    + " is not compacted, but only the latest record for each key would be saved. Enable"
+                    + " tiering for the topic instead");
+        }
+        // Only the transactions that began before these ends count, or a busy topic would never be complete.
+        Map<TopicPartition, Long> ends = KafkaClients.partitions(topic).stream()
+                .collect(Collectors.toMap(
+                        partition -> partition,
+                        partition -> logs.getOrDefault(partition, Log.UNKNOWN).end()));
+        CommittedRecords committed = new CommittedRecords(kafka, topic.name());
+        committed.awaitTransactions(ends, transactions, messages).forEach((partition, stableEnd) -> {
+            String lack = "the backup lacks the records of " + partition + " from offset " + stableEnd
+                    + " on, because an open transaction hides them. Give --wait a longer time, or run"
+                    + " 'kafka-transactions.sh find-hanging'";
+            if (hasSavedRecords(topic.name())) {
+                shortfalls.losses().add(lack);
+            } else {
+                messages.warning(lack);
+            }
+        });
+        CompactedRecords records = new CompactedRecords(topic.name());
+        committed.forEach(KafkaClients.partitions(topic), records::add);
+        return records.toList();
+    }
+
+    /** Takes the minimum, because a partition has extra replicas while it is being reassigned. */
+    private static int replicationFactor(TopicDescription topic) {
+        return topic.partitions().stream()
+                .mapToInt(partition -> partition.replicas().size())
+                .min()
+                .orElseThrow();
+    }
+
+    private static Set<String> inherited(Config config) {
+        return config.entries().stream()
+                .filter(entry -> entry.source() != ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
+                .map(ConfigEntry::name)
+                .filter(ALWAYS_SAVED::contains)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static Map<String, String> settings(Config config) {
+        return config.entries().stream()
+                .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG
+                        || ALWAYS_SAVED.contains(entry.name()))
+                .filter(entry -> entry.value() != null)
+                .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
+    }
+}
