@@ -69,6 +69,7 @@ public record Call(DynamoDbTable table, String operation, String about, boolean 
         var response = table.send(this, request, DynamoDbClient::query, QueryResponse::scannedCount);
         reportCapacity(response.consumedCapacity());
         query.after(response.lastEvaluatedKey());
+        query.addExamined(response.scannedCount());
         return response.items().stream().map(Item::new).toList();
     }
 

@@ -14,6 +14,7 @@ public final class Query {
     private final ExpressionAttributes placeholders = new ExpressionAttributes();
     private final QueryRequest.Builder request = QueryRequest.builder().keyConditionExpression("pk = :pk");
     private Map<String, AttributeValue> last = Map.of();
+    private int examined;
 
     public Query(String pk) {
         placeholders.values.put(":pk", Item.value(pk));
@@ -53,6 +54,16 @@ public final class Query {
     public Query after(Map<String, AttributeValue> key) {
         last = key;
         return this;
+    }
+
+    /** Records how many items DynamoDB has read for a page, before it applied the filter. */
+    public void addExamined(int items) {
+        examined += items;
+    }
+
+    /** Returns how many items DynamoDB has read and billed so far. */
+    public int examined() {
+        return examined;
     }
 
     /** Whether another page follows the one that was read last. */

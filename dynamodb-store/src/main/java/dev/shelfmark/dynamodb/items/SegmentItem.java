@@ -6,10 +6,16 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.admin.SegmentCriteria;
+import dev.shelfmark.store.admin.SegmentSearch;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /**
@@ -129,6 +135,35 @@ public final class SegmentItem {
                 .version(item.number(ItemKeys.VERSION))
                 .finishedVersion(item.number(FINISHED_VERSION))
                 .build());
+    }
+
+    /**
+     * Makes a query leave out the items whose state or numbers contradict a search. The negation keeps an item with a
+     * missing or damaged attribute, so that it is reported.
+     *
+     * @param required further conditions that each item must meet, without values
+     */
+    public static Query filter(Query query, List<String> required, SegmentSearch search) {
+        SegmentCriteria criteria = search.criteria();
+        StringJoiner contradictions = new StringJoiner(" OR ", "NOT (", ")");
+        List<Object> values = new ArrayList<>();
+        BiConsumer<String, Object> exclude = (comparison, value) -> {
+            contradictions.add("#" + comparison + " ?");
+            values.add(value);
+        };
+        for (SegmentState state : SegmentState.values()) {
+            if (!criteria.states().contains(state)) {
+                exclude.accept(STATE + " =", state.name());
+            }
+        }
+        exclude.accept(EVENT_TIMESTAMP + " <", criteria.minEventTimestampMs());
+        exclude.accept(EVENT_TIMESTAMP + " >", criteria.maxEventTimestampMs());
+        exclude.accept(MAX_TIMESTAMP + " <", search.minTimestampMs());
+        exclude.accept(MAX_TIMESTAMP + " >", criteria.maxTimestampMs());
+        exclude.accept(END_OFFSET + " <", criteria.minEndOffset());
+        List<String> conditions = new ArrayList<>(required);
+        conditions.add(contradictions.toString());
+        return query.filter(String.join(" AND ", conditions), values.toArray());
     }
 
     /** Returns the segment's id in its textual form. */

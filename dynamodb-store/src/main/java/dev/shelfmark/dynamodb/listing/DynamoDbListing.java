@@ -21,9 +21,11 @@ import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.Excerpt;
 import dev.shelfmark.store.admin.ListedPartition;
+import dev.shelfmark.store.admin.Matches;
 import dev.shelfmark.store.admin.Prefetched;
 import dev.shelfmark.store.admin.Prefetched.Scope;
 import dev.shelfmark.store.admin.RecordedChange;
+import dev.shelfmark.store.admin.SegmentSearch;
 import dev.shelfmark.store.admin.TopicPattern;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import java.time.Instant;
@@ -36,6 +38,7 @@ import java.util.UUID;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
@@ -57,6 +60,9 @@ public final class DynamoDbListing implements CatalogueListing {
      * transaction, but they can become visible a few milliseconds apart.
      */
     private static final int READS_OF_SUMMARIES = 4;
+
+    /** Selects everything that is not in the index of live segments, so that each segment is in one listing, whatever its state. */
+    private static final String NOT_LIVE = "attribute_not_exists(#position)";
 
     private final CatalogueStore store;
     private final DynamoDbTable table;
@@ -184,27 +190,70 @@ public final class DynamoDbListing implements CatalogueListing {
 
     @Override
     public Page<SegmentRecord> segments(PartitionKey key, Kept kept, @Nullable String after, int limit) {
-        Call call = table.reading("list.segments", "listing of the segments of " + key);
+        Query query = segmentsQuery(key, kept, after, limit);
+        return segments(key, kept == Kept.LIVE ? query : query.filter(NOT_LIVE), sortKey(kept));
+    }
+
+    private static Query segmentsQuery(PartitionKey key, Kept kept, @Nullable String after, int limit) {
         Query query = page(ItemKeys.partition(key), kept == Kept.LIVE ? null : after, limit);
         if (kept == Kept.LIVE) {
             // The first page starts after a space, which sorts before every position. DynamoDB rejects an empty key.
-            query.index(Index.LIVE).where("#position > ?", after == null ? " " : after);
-        } else {
-            // Select everything that is not in the index of live segments, so that each segment appears in one of the
-            // two listings, whatever its state.
-            query.where("begins_with(sk, ?)", ItemKeys.SEGMENT_PREFIX).filter("attribute_not_exists(#position)");
+            return query.index(Index.LIVE).where("#position > ?", after == null ? " " : after);
         }
-        return segments(call, query, kept == Kept.LIVE ? ItemKeys.POSITION : ItemKeys.SK);
+        return query.where("begins_with(sk, ?)", ItemKeys.SEGMENT_PREFIX);
+    }
+
+    private static String sortKey(Kept kept) {
+        return kept == Kept.LIVE ? ItemKeys.POSITION : ItemKeys.SK;
+    }
+
+    /**
+     * Gets a segment with a given id by its key. For any other search, DynamoDB sends only the matches, but still reads and
+     * bills every item, because the table has no index of states or times.
+     */
+    @Override
+    public Matches search(List<PartitionKey> keys, Kept kept, SegmentSearch search, @Nullable String after) {
+        UUID id = search.segmentId();
+        if (id != null) {
+            return Matches.among(pagesWithSegment(keys, kept, id), search);
+        }
+        List<PartitionKey> leading = keys.subList(0, Math.min(keys.size(), ParallelReads.MAX_THREADS));
+        List<Matches> ofEach = parallel.readEach(leading, key -> {
+            List<String> required = kept == Kept.LIVE ? List.of() : List.of(NOT_LIVE);
+            Query query = SegmentItem.filter(segmentsQuery(key, kept, after, MAX_PAGE), required, search);
+            Page<SegmentRecord> page = segments(key, query, sortKey(kept));
+            return new Matches(List.of(page), Math.max(1, query.examined()));
+        });
+        return new Matches(
+                ofEach.stream().flatMap(each -> each.pages().stream()).toList(),
+                ofEach.stream().mapToInt(Matches::rows).sum());
+    }
+
+    private List<Page<SegmentRecord>> pagesWithSegment(List<PartitionKey> keys, Kept kept, UUID id) {
+        Map<String, Listed<SegmentRecord>> found = new HashMap<>();
+        table
+                .reading("list.segments", "search for segment " + TextualId.of(id))
+                .batch(keys.stream()
+                        .map(key -> ItemKeys.of(ItemKeys.partition(key), ItemKeys.segment(id)))
+                        .toList())
+                .stream()
+                .filter(item -> item.attributes().containsKey(ItemKeys.POSITION) == (kept == Kept.LIVE))
+                .forEach(item ->
+                        found.put(item.text(ItemKeys.PK), listed(SegmentItem.id(item), item, SegmentItem::parse)));
+        return keys.stream()
+                .map(key -> new Page<>(
+                        Stream.ofNullable(found.get(ItemKeys.partition(key))).toList(), null))
+                .toList();
     }
 
     @Override
     public Page<SegmentRecord> allSegments(PartitionKey key, @Nullable String after, int limit) {
-        Call call = table.reading("list.segments", "listing of the segments of " + key);
         Query query = page(ItemKeys.partition(key), after, limit).where("begins_with(sk, ?)", ItemKeys.SEGMENT_PREFIX);
-        return segments(call, query, ItemKeys.SK);
+        return segments(key, query, ItemKeys.SK);
     }
 
-    private static Page<SegmentRecord> segments(Call call, Query query, String sortKey) {
+    private Page<SegmentRecord> segments(PartitionKey key, Query query, String sortKey) {
+        Call call = table.reading("list.segments", "listing of the segments of " + key);
         List<Listed<SegmentRecord>> segments = new ArrayList<>();
         call.page(query).forEach(item -> segments.add(listed(SegmentItem.id(item), item, SegmentItem::parse)));
         return new Page<>(segments, query.next(sortKey));

@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.jdbi.v3.core.statement.Query;
 import org.jspecify.annotations.Nullable;
 
@@ -35,9 +34,6 @@ public final class ExcerptQuery {
      */
     private static final int PARTITIONS_OF_SET = 100;
 
-    /** The statement's row limit. One partition cannot reach it, so the first partition is always complete. */
-    private static final int ROWS_OF_SET = 5 * MAX_PAGE;
-
     /**
      * Selects one row for each partition's summary, and one for each segment in its excerpt. Each branch of the union
      * reads a range of one index, in index order. {@code offset 0} stops the planner from inlining the subquery
@@ -47,12 +43,7 @@ public final class ExcerptQuery {
             select wanted.ordinal, found.*
             from unnest(:topicIds, :partitions, :upTos, :froms)
               with ordinality as wanted (topic_id, partition, up_to, from_offset, ordinal)
-            cross join lateral (
-              select t.partition_id, t.version, t.topic_name, t.live_segments, t.max_offset_span, t.deletion
-              from <schema>.topic_partition t
-              where t.cluster_id = :clusterId and t.topic_id = wanted.topic_id and t.partition = wanted.partition
-              limit 1
-            ) p
+            """ + PartitionSets.SUMMARY + """
             cross join lateral (
               select
                 (select coalesce(max(margin.start_offset), wanted.up_to) from (
@@ -109,32 +100,19 @@ public final class ExcerptQuery {
      */
     static List<Optional<Excerpt>> read(Session session, List<Excerpt.Request> all) {
         List<Excerpt.Request> requests = all.subList(0, Math.min(all.size(), PARTITIONS_OF_SET));
-        Query query = session.query(SET)
-                .bind("clusterId", requests.get(0).key().clusterId())
+        Query query = PartitionSets.query(
+                        session,
+                        SET,
+                        requests.stream().map(Excerpt.Request::key).toList())
                 .bind("margin", Excerpt.MARGIN)
-                .bind("page", MAX_PAGE)
-                .bind("rowsOfSet", ROWS_OF_SET);
-        Columns.arrays(query, requests)
-                .ids("topicIds", request -> request.key().topicId())
-                .ints("partitions", request -> request.key().partition())
-                .longs("upTos", Excerpt.Request::upTo)
-                .longs("froms", Excerpt.Request::from);
-        List<Collected> partitions =
-                Stream.generate(Collected::new).limit(requests.size()).toList();
-        List<Integer> partitionOfEachRow = query.map(session.counting(row -> {
-                    int index = row.getInt("ordinal") - 1;
-                    partitions.get(index).add(row);
-                    return index;
-                }))
-                .list();
-        // If we hit the limit, the last partition may be incomplete, so we leave it for the next call.
-        int complete =
-                partitionOfEachRow.size() < ROWS_OF_SET ? requests.size() : partitionOfEachRow.get(ROWS_OF_SET - 1);
-        return partitions.stream().limit(complete).map(Collected::toExcerpt).toList();
+                .bind("page", MAX_PAGE);
+        Columns.arrays(query, requests).longs("upTos", Excerpt.Request::upTo).longs("froms", Excerpt.Request::from);
+        return PartitionSets.readComplete(session, query, requests.size(), Collected::new).stream()
+                .map(Collected::toExcerpt)
+                .toList();
     }
 
-    /** The rows of one partition. A partition that was never written has none. */
-    private static final class Collected {
+    private static final class Collected implements PartitionSets.Collector {
 
         private final Map<UUID, SegmentRecord> segments = new HashMap<>();
         private @Nullable PartitionSummary summary;
@@ -142,7 +120,8 @@ public final class ExcerptQuery {
         private long omittedBefore;
         private boolean hasUnreadableRow;
 
-        void add(ResultSet row) throws SQLException {
+        @Override
+        public void add(ResultSet row) throws SQLException {
             try {
                 if (row.getObject("summary_version") == null) {
                     SegmentRecord segment = SegmentColumns.read(row);

@@ -10,22 +10,21 @@ import dev.shelfmark.jdbc.partition.SegmentColumns;
 import dev.shelfmark.jdbc.partition.StateCodes;
 import dev.shelfmark.jdbc.schema.StartupChecks;
 import dev.shelfmark.store.CatalogueStore;
-import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
-import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.admin.CatalogueListing.Found;
 import dev.shelfmark.store.admin.CatalogueListing.Listed;
-import dev.shelfmark.store.admin.CatalogueListing.Unreadable;
+import dev.shelfmark.store.admin.ChangeSearch;
 import dev.shelfmark.store.admin.Excerpt;
 import dev.shelfmark.store.admin.ListedPartition;
+import dev.shelfmark.store.admin.Matches;
 import dev.shelfmark.store.admin.Prefetched;
 import dev.shelfmark.store.admin.RecordedChange;
 import dev.shelfmark.store.admin.SegmentCriteria;
+import dev.shelfmark.store.admin.SegmentSearch;
 import dev.shelfmark.store.admin.Subtotal;
 import dev.shelfmark.store.admin.TopicPattern;
 import dev.shelfmark.store.cluster.ClusterRecord;
@@ -33,10 +32,11 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jdbi.v3.core.statement.Query;
 import org.jspecify.annotations.Nullable;
 
@@ -98,12 +98,13 @@ public final class JdbcListing implements CatalogueListing {
               from (
                 select g.version
                 from <schema>.state_change_group g
-                cross join unnest(g.versions) as e (version)
+                cross join unnest(g.versions, g.segment_ids, g.to_states) as e (version, segment_id, to_state)
                 where g.partition_id = (select id from of_partition)
                   and g.version > :afterVersion
                   and g.expires_at > now()
                   and g.recorded_at >= to_timestamp(:sinceSeconds)
                   and e.version > :afterVersion
+                  and e.to_state <> all (:otherStates) and (e.segment_id = cast(:segmentId as uuid) or cast(:segmentId as uuid) is null)
                 order by g.version
                 limit :limit) enough
             )
@@ -112,6 +113,7 @@ public final class JdbcListing implements CatalogueListing {
               from <schema>.state_change c
               where c.partition_id = (select id from of_partition)
                 and c.version > :afterVersion
+                and c.to_state <> all (:otherStates) and (c.segment_id = cast(:segmentId as uuid) or cast(:segmentId as uuid) is null)
                 and c.expires_at > now()
                 and c.recorded_at >= to_timestamp(:sinceSeconds)
               order by c.version
@@ -128,6 +130,7 @@ public final class JdbcListing implements CatalogueListing {
                 and g.recorded_at >= to_timestamp(:sinceSeconds)
                 and g.expires_at > now()
                 and e.version > :afterVersion
+                and e.to_state <> all (:otherStates) and (e.segment_id = cast(:segmentId as uuid) or cast(:segmentId as uuid) is null)
             )
             order by version
             limit :limit
@@ -157,7 +160,7 @@ public final class JdbcListing implements CatalogueListing {
     @Override
     public Page<ListedPartition> partitions(String clusterId, @Nullable String after, int limit) {
         return database.run(Request.read("list.partitions", clusterId), session -> {
-            Query query = startingAfter(after, session.query(PARTITIONS)).bind("clusterId", clusterId);
+            Query query = Position.bind(after, session.query(PARTITIONS)).bind("clusterId", clusterId);
             return page(session, query, limit, row -> partitionEntry(clusterId, row));
         });
     }
@@ -167,7 +170,7 @@ public final class JdbcListing implements CatalogueListing {
         String names =
                 topics.text().replaceAll("[\\\\%_]", "\\\\$0").replace('*', '%').replace('?', '_');
         return database.run(Request.read("list.partitions", clusterId), session -> {
-            Query query = startingAfter(after, session.query(PARTITIONS_OF_TOPICS))
+            Query query = Position.bind(after, session.query(PARTITIONS_OF_TOPICS))
                     .bind("clusterId", clusterId)
                     .bind("names", names)
                     .bind("id", topics.id().map(UUID::toString).orElse(null));
@@ -175,37 +178,35 @@ public final class JdbcListing implements CatalogueListing {
         });
     }
 
-    private static Entry<ListedPartition> partitionEntry(String clusterId, ResultSet row) throws SQLException {
+    private static ListedRow<ListedPartition> partitionEntry(String clusterId, ResultSet row) throws SQLException {
         UUID topicId = row.getObject("topic_id", UUID.class);
         int partition = row.getInt("partition");
-        Position position = new Position(partition, topicId);
-        try {
-            PartitionKey key = new PartitionKey(clusterId, topicId, partition);
-            PartitionDeletion deletion = StateCodes.partitionDeletion(row.getObject("deletion", Integer.class));
-            ListedPartition summary = new ListedPartition(
-                    key,
-                    row.getString("topic_name"),
-                    row.getLong("version"),
-                    row.getLong("live_segments"),
-                    deletion,
-                    row.getLong("stamp"));
-            return new Entry<>(position, new Found<>(summary));
-        } catch (StoreException.Corrupt | IllegalArgumentException e) {
-            return Entry.unreadable(position, TextualId.of(topicId) + "-" + partition, e);
-        }
+        return ListedRow.read(
+                new Position(partition, topicId),
+                () -> TextualId.of(topicId) + "-" + partition,
+                row,
+                summary -> new ListedPartition(
+                        new PartitionKey(clusterId, topicId, partition),
+                        summary.getString("topic_name"),
+                        summary.getLong("version"),
+                        summary.getLong("live_segments"),
+                        StateCodes.partitionDeletion(summary.getObject("deletion", Integer.class)),
+                        summary.getLong("stamp")));
     }
 
     @Override
     public Page<SegmentRecord> segments(PartitionKey key, Kept kept, @Nullable String after, int limit) {
         return database.run(Request.read("list.segments", key), session -> {
-            Query query = startingAfter(after, session.query(kept == Kept.LIVE ? LIVE : DELETED, key));
-            return page(session, query, limit, JdbcListing::segmentEntry);
+            Query query = Position.bind(after, session.query(kept == Kept.LIVE ? LIVE : DELETED, key));
+            return page(session, query, limit, ListedRow::segment);
         });
     }
 
-    private static Entry<SegmentRecord> segmentEntry(ResultSet row) throws SQLException {
-        UUID id = row.getObject("segment_id", UUID.class);
-        return entry(new Position(row.getLong("start_offset"), id), () -> TextualId.of(id), row, SegmentColumns::read);
+    @Override
+    public Matches search(List<PartitionKey> keys, Kept kept, SegmentSearch search, @Nullable String after) {
+        return database.run(
+                Request.read("list.segments", keys.get(0).clusterId()),
+                session -> SearchQuery.read(session, keys, kept, search, after));
     }
 
     @Override
@@ -237,50 +238,38 @@ public final class JdbcListing implements CatalogueListing {
 
     @Override
     public Page<RecordedChange> historySince(PartitionKey key, long sinceMs, @Nullable String after, int limit) {
+        return searchHistory(key, new ChangeSearch(sinceMs, Set.of(), null), after, limit);
+    }
+
+    @Override
+    public Page<RecordedChange> searchHistory(
+            PartitionKey key, ChangeSearch search, @Nullable String after, int limit) {
+        long sinceMs = search.sinceMs();
+        Integer[] otherStates = search.states().isEmpty() ? new Integer[0] : SqlCriteria.codesOfAllBut(search.states());
         // One millisecond earlier, because the value is a floating-point number.
         double sinceSeconds = sinceMs <= 0 ? Double.NEGATIVE_INFINITY : Math.min((sinceMs - 1) / 1000.0, MAX_SECONDS);
         long afterVersion = after == null ? 0 : Position.parse(after).number();
         return database.run(Request.read("list.history", key), session -> {
             Query query = session.query(HISTORY, key)
                     .bind("afterVersion", afterVersion)
-                    .bind("sinceSeconds", sinceSeconds);
+                    .bind("sinceSeconds", sinceSeconds)
+                    .bind("otherStates", otherStates)
+                    .bind("segmentId", Objects.toString(search.segmentId(), null));
             return page(session, query, limit, row -> {
                 long version = row.getLong("version");
-                return entry(Position.of(version), () -> Long.toString(version), row, Rows::change);
+                return ListedRow.read(Position.of(version), () -> Long.toString(version), row, Rows::change);
             });
         });
     }
 
-    private static Query startingAfter(@Nullable String after, Query query) {
-        Position position = Position.parse(after);
-        return query.bind("afterNumber", position.number()).bind("afterId", position.id());
-    }
-
-    /** A row and its position in the listing, which is known even if the row is unreadable. */
-    private record Entry<T>(Position position, Listed<T> item) {
-
-        static <T> Entry<T> unreadable(Position position, String id, RuntimeException failure) {
-            return new Entry<>(position, new Unreadable<>(id, String.valueOf(failure.getMessage())));
-        }
-    }
-
-    private static <T> Entry<T> entry(Position position, Supplier<String> id, ResultSet row, RowReader<T> reader)
-            throws SQLException {
-        try {
-            return new Entry<>(position, new Found<>(reader.read(row)));
-        } catch (StoreException.Corrupt | IllegalArgumentException e) {
-            return Entry.unreadable(position, id.get(), e);
-        }
-    }
-
     /** Reads one row more than the page holds, to see whether there is another page. */
-    private static <T> Page<T> page(Session session, Query query, int limit, RowReader<Entry<T>> reader) {
+    private static <T> Page<T> page(Session session, Query query, int limit, RowReader<ListedRow<T>> reader) {
         int size = Math.min(limit, MAX_PAGE);
         return toPage(
                 query.bind("limit", size + 1).map(session.counting(reader)).list(), size);
     }
 
-    private static <T> Page<T> toPage(List<Entry<T>> found, int size) {
+    private static <T> Page<T> toPage(List<ListedRow<T>> found, int size) {
         List<Listed<T>> items = new ArrayList<>();
         found.subList(0, Math.min(size, found.size())).forEach(entry -> items.add(entry.item()));
         return new Page<>(

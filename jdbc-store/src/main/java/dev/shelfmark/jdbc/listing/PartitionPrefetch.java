@@ -3,13 +3,11 @@ package dev.shelfmark.jdbc.listing;
 import static dev.shelfmark.store.admin.CatalogueListing.MAX_PAGE;
 
 import dev.shelfmark.jdbc.connection.Session;
-import dev.shelfmark.jdbc.partition.Columns;
 import dev.shelfmark.jdbc.partition.SegmentColumns;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.Prefetched;
 import dev.shelfmark.store.admin.Prefetched.Scope;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jdbi.v3.core.statement.Query;
 
 /**
@@ -17,9 +15,6 @@ import org.jdbi.v3.core.statement.Query;
  * page or has an unreadable row, the caller falls back on the ordinary listing, which reports unreadable rows.
  */
 final class PartitionPrefetch {
-
-    /** The statement's row limit. One partition cannot reach it, so the first partition is always complete. */
-    private static final int ROWS_OF_SET = 5 * MAX_PAGE;
 
     /**
      * Selects one row for each partition's summary, and one for each of its segments. The segments are skipped if the
@@ -30,12 +25,7 @@ final class PartitionPrefetch {
     private static final String SET = """
             select wanted.ordinal, found.*
             from unnest(:topicIds, :partitions) with ordinality as wanted (topic_id, partition, ordinal)
-            cross join lateral (
-              select t.partition_id, t.version, t.topic_name, t.live_segments, t.max_offset_span, t.deletion
-              from <schema>.topic_partition t
-              where t.cluster_id = :clusterId and t.topic_id = wanted.topic_id and t.partition = wanted.partition
-              limit 1
-            ) p
+            """ + PartitionSets.SUMMARY + """
             cross join lateral (
               select p.version as summary_version, p.topic_name, p.live_segments, p.max_offset_span, p.deletion,
                      array_send(highest.epochs) as highest_epochs, array_send(highest.offsets) as highest_offsets,
@@ -79,26 +69,11 @@ final class PartitionPrefetch {
      * same cluster.
      */
     static List<Prefetched> read(Session session, List<PartitionKey> keys, Scope scope) {
-        Query query = session.query(SET)
-                .bind("clusterId", keys.get(0).clusterId())
+        Query query = PartitionSets.query(session, SET, keys)
                 .bind("withDeleted", scope != Scope.LIVE_SEGMENTS)
                 .bind("withOffsets", scope == Scope.SEGMENTS_AND_SUMMARY)
-                .bind("page", MAX_PAGE)
-                .bind("rowsOfSet", ROWS_OF_SET);
-        Columns.arrays(query, keys).ids("topicIds", PartitionKey::topicId).ints("partitions", PartitionKey::partition);
-
-        List<PrefetchedRows> partitions =
-                Stream.generate(PrefetchedRows::new).limit(keys.size()).toList();
-        List<Integer> partitionOfEachRow = query.map(session.counting(row -> {
-                    int index = row.getInt("ordinal") - 1;
-                    partitions.get(index).add(row);
-                    return index;
-                }))
-                .list();
-        // If we hit the limit, the last partition may be incomplete, so we leave it for the next call.
-        int complete = partitionOfEachRow.size() < ROWS_OF_SET ? keys.size() : partitionOfEachRow.get(ROWS_OF_SET - 1);
-        return partitions.stream()
-                .limit(complete)
+                .bind("page", MAX_PAGE);
+        return PartitionSets.readComplete(session, query, keys.size(), PrefetchedRows::new).stream()
                 .map(rows -> rows.toPrefetched(scope))
                 .toList();
     }

@@ -1,6 +1,7 @@
 package dev.shelfmark.jdbc.listing;
 
 import java.util.UUID;
+import org.jdbi.v3.core.statement.Query;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,12 @@ record Position(long number, UUID id) {
             throw new IllegalArgumentException("'" + text + "' is not a position of this store's listings");
         }
         return new Position(Long.parseLong(parts[0]), UUID.fromString(parts[1]));
+    }
+
+    /** Binds the parameters {@code afterNumber} and {@code afterId} to the position with this text. */
+    static Query bind(@Nullable String after, Query query) {
+        Position position = parse(after);
+        return query.bind("afterNumber", position.number()).bind("afterId", position.id());
     }
 
     String text() {

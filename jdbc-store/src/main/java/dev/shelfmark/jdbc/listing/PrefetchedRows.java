@@ -19,11 +19,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/**
- * Collects the rows that {@link PartitionPrefetch} returns for one partition. A partition that was never written has
- * none.
- */
-final class PrefetchedRows {
+/** Collects the rows that {@link PartitionPrefetch} returns for one partition. */
+final class PrefetchedRows implements PartitionSets.Collector {
 
     private static final Comparator<SegmentRecord> AS_LISTED = Comparator.comparingLong(SegmentRecord::startOffset)
             .thenComparing(SegmentRecord::segmentId, SegmentIdOrder::compare);
@@ -34,7 +31,8 @@ final class PrefetchedRows {
     private boolean hasUnreadableRow;
 
     /** Adds a row, which holds either the summary or a segment. */
-    void add(ResultSet row) throws SQLException {
+    @Override
+    public void add(ResultSet row) throws SQLException {
         try {
             if (row.getObject("summary_version") != null) {
                 summary = Rows.summary(row);

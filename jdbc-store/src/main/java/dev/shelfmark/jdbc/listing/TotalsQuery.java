@@ -1,7 +1,6 @@
 package dev.shelfmark.jdbc.listing;
 
 import dev.shelfmark.jdbc.connection.Session;
-import dev.shelfmark.jdbc.partition.Columns;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.TextualId;
@@ -75,12 +74,6 @@ public final class TotalsQuery {
                  end) is true
             """;
 
-    /** The SQL equivalent of {@code SegmentCriteria.selects}. */
-    private static final String SELECTED = """
-            s.state = any (:states) and s.event_timestamp_ms between :minEventTimestampMs and :maxEventTimestampMs
-            and s.max_timestamp_ms <= :maxTimestampMs and s.end_offset >= :minEndOffset
-            """;
-
     /**
      * Selects one row of totals for each partition. The inner {@code order by} makes the planner use the indexes on the
      * start offset, so that only the range is read. It also stops the planner from copying the expressions
@@ -110,7 +103,8 @@ public final class TotalsQuery {
             """
             + liveInRange(
                     "s.segment_id, s.state, s.start_offset, s.end_offset, s.size_in_bytes, s.max_timestamp_ms,"
-                            + " s.event_timestamp_ms, " + READABLE + " as readable, " + SELECTED + " as selected",
+                            + " s.event_timestamp_ms, " + READABLE + " as readable, " + SqlCriteria.CONDITION
+                            + " as selected",
                     "order by s.start_offset")
             + """
               ) live
@@ -167,19 +161,10 @@ public final class TotalsQuery {
     }
 
     private List<Subtotal> addUp(List<PartitionKey> keys, long first, long last) {
-        Integer[] states =
-                criteria.states().stream().map(state -> (int) state.code()).toArray(Integer[]::new);
-        Query query = session.query(TOTALS)
-                .bind("clusterId", keys.get(0).clusterId())
+        Query query = SqlCriteria.bind(PartitionSets.query(session, TOTALS, keys), criteria)
                 .bind("first", first)
                 .bind("last", last)
-                .bind("states", states)
-                .bind("minEventTimestampMs", criteria.minEventTimestampMs())
-                .bind("maxEventTimestampMs", criteria.maxEventTimestampMs())
-                .bind("maxTimestampMs", criteria.maxTimestampMs())
-                .bind("minEndOffset", criteria.minEndOffset())
                 .bind("newSinceMs", newSinceMs);
-        Columns.arrays(query, keys).ids("topicIds", PartitionKey::topicId).ints("partitions", PartitionKey::partition);
         String next = last == Long.MAX_VALUE ? null : Long.toString(last);
         return query.map(session.counting(row -> new Subtotal(sum(row), row.getInt("examined"), unreadable(row), next)))
                 .list();

@@ -9,6 +9,7 @@ import dev.shelfmark.jdbc.fixture.TestServer;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.admin.CatalogueListing;
@@ -17,12 +18,14 @@ import dev.shelfmark.store.admin.CatalogueListing.Unreadable;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.PartitionScan;
 import dev.shelfmark.store.admin.SegmentCriteria;
+import dev.shelfmark.store.admin.SegmentSearch;
 import dev.shelfmark.store.admin.Subtotal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -67,6 +70,28 @@ final class TotalsQueryTest {
 
         // A range takes all segments of its last start offset.
         assertThat(counts).containsExactly(ROWS_OF_STATEMENT + 2L, ROWS_OF_STATEMENT + 2L, 96L);
+    }
+
+    @Test
+    void aSearchContinuesAfterTheRowsThatAStatementMayExamine() {
+        int segments = 2 * ROWS_OF_STATEMENT + 100;
+        List<PartitionKey> keys = List.of(
+                partitionWith(5).key(),
+                partitionWith(segments).key(),
+                partitionWith(5).key());
+        long lastStart = 4_294_960_000L + (segments - 1) / 3 * 10L;
+        SegmentCriteria lastThree = new SegmentCriteria(ALL.states(), 0, 1, 1, lastStart);
+        AtomicInteger requests = new AtomicInteger();
+        List<SegmentRecord> found = new ArrayList<>();
+
+        new PartitionScan(listing, requests::incrementAndGet)
+                .search(keys, Kept.LIVE, new SegmentSearch(lastThree, 0, null))
+                .forEachRemaining(pages -> pages.forEach(found::add));
+
+        assertThat(found).extracting(SegmentRecord::startOffset).containsExactly(lastStart, lastStart, lastStart);
+        assertThat(requests)
+                .as("three for the first two partitions, and one for the last")
+                .hasValue(4);
     }
 
     @Test

@@ -17,6 +17,7 @@ import dev.shelfmark.store.StateChange;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.CatalogueListing.Unreadable;
+import dev.shelfmark.store.cluster.ClusterState;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.Test;
 /** The history on PostgreSQL: privileges, rows with several changes, and locked rows. */
 final class HistoryTest {
 
-    private final TestDatabase database = TestServer.shared().database();
+    private final TestDatabase database = TestServer.shared().database().withCluster("cluster-a", ClusterState.READY);
     private final PartitionKey key = Fixtures.partition();
 
     private static void change(CatalogueStore store, PartitionKey key, long expected, int changes) {

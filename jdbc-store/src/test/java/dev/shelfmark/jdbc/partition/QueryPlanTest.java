@@ -10,8 +10,10 @@ import dev.shelfmark.jdbc.fixture.TestDatabase;
 import dev.shelfmark.jdbc.fixture.TestServer;
 import dev.shelfmark.jdbc.listing.ExcerptQuery;
 import dev.shelfmark.jdbc.listing.JdbcListing;
+import dev.shelfmark.jdbc.listing.SearchQuery;
 import dev.shelfmark.jdbc.listing.TotalsQuery;
 import dev.shelfmark.store.StoreContext.Role;
+import dev.shelfmark.store.cluster.ClusterState;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -146,6 +148,8 @@ final class QueryPlanTest {
                 Map.entry("offset", "0::bigint"),
                 Map.entry("afterOffset", "0::bigint"),
                 Map.entry("afterId", "'00000000-0000-0000-0000-000000000000'::uuid"),
+                Map.entry("otherStates", "array[]::int[]"),
+                Map.entry("segmentId", "null::uuid"),
                 Map.entry("limit", "1::int"),
                 Map.entry("retentionMillis", "0::bigint")));
         for (int i = 0; i < more.length; i += 2) {
@@ -163,7 +167,6 @@ final class QueryPlanTest {
             "partitions", "array[0]::int[]",
             "first", "2500000::bigint",
             "last", "2510000::bigint",
-            "states", "array[1]::int[]",
             "minEventTimestampMs", "0::bigint",
             "maxEventTimestampMs", "0::bigint",
             "maxTimestampMs", "0::bigint",
@@ -183,6 +186,35 @@ final class QueryPlanTest {
 
         assertThat(totals.pages()).as(totals.toString()).isLessThan(150);
         assertThat(end.pages()).as(end.toString()).isLessThan(150);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSearchOfALargePartitionStopsAtAPageAndSkipsWhatCannotMatch(boolean generic) {
+        Map<String, Explained> searches = Map.of(
+                "a full page", search(SearchQuery.LIVE, generic, "withFinished", "true::boolean"),
+                "unfinished", search(SearchQuery.LIVE, generic, "withFinished", "false::boolean"),
+                "deleted", search(SearchQuery.DELETED, generic),
+                "by id", search(SearchQuery.BY_ID, generic, "segmentId", known() + "::uuid", "live", "true::boolean"));
+
+        searches.forEach((name, explained) ->
+                assertThat(explained.pages()).as(name + explained).isLessThan(150));
+    }
+
+    private Explained search(String sql, boolean generic, String... more) {
+        List<String> values = new ArrayList<>(List.of(more));
+        Map.of(
+                        "topicIds", "array['00000000-0000-0000-0000-000000000001']::uuid[]",
+                        "partitions", "array[0]::int[]",
+                        "afterNumber", "100000::bigint",
+                        "rows", "10000::int",
+                        "page", "100::int")
+                .forEach((name, value) -> values.addAll(List.of(name, value)));
+        for (String bound : List.of(
+                "minEventTimestampMs", "maxEventTimestampMs", "minTimestampMs", "maxTimestampMs", "minEndOffset")) {
+            values.addAll(List.of(bound, "0::bigint"));
+        }
+        return explain(sql, generic, values.toArray(String[]::new));
     }
 
     @ParameterizedTest
@@ -397,9 +429,10 @@ final class QueryPlanTest {
     /** A query for one topic reads no other topic's history. It scans the partitions, because topic names have no index. */
     @Test
     void theHistoryViewOfOneTopicReadsFewPages() {
+        database.withCluster("c", ClusterState.READY);
         Explained explained = Explained.of(
                 database,
-                "select * from shelfmark_audit.history where topic = :topic and partition = :partition order by topic_id, version",
+                "select * from shelfmark_audit.history where cluster_id = :clusterId and topic = :topic and partition = :partition order by topic_id, version",
                 false,
                 withDefaults("topic", "'t27'::text"));
         assertThat(explained.pages()).as(explained.toString()).isLessThan(300);

@@ -169,15 +169,37 @@ public interface CatalogueListing extends AutoCloseable {
     default List<Subtotal> totals(
             List<ListedPartition> partitions, SegmentCriteria criteria, long newSinceMs, @Nullable String after) {
         List<PartitionKey> keys = partitions.stream().map(ListedPartition::key).toList();
-        List<Prefetched> set =
-                after == null ? prefetch(keys, Prefetched.Scope.LIVE_SEGMENTS) : List.of(Prefetched.NOTHING);
-        List<Subtotal> totals = new ArrayList<>();
+        return leadingPages(keys, Kept.LIVE, after).stream()
+                .map(page -> Subtotal.of(page, criteria, newSinceMs))
+                .toList();
+    }
+
+    /**
+     * Finds segments in the first few partitions of a list, as many as the store can examine in a bounded time. Each
+     * partition's segments come in the order of {@link #segments}. Records are selected in their stored state, ignoring any
+     * deletion mark, and an unreadable row is returned unless it is known not to match. The default reads every segment, so
+     * a store should override it if it has an index, or if its server can filter. {@link PartitionScan#search} goes through
+     * a whole list.
+     *
+     * @param keys from 1 to {@link #MAX_PAGE} partitions of one cluster
+     * @param kept among which segments to search
+     * @param after null, or {@link Page#next} of the same search, in which case its partition is the only key
+     */
+    default Matches search(List<PartitionKey> keys, Kept kept, SegmentSearch search, @Nullable String after) {
+        return Matches.among(leadingPages(keys, kept, after), search);
+    }
+
+    /** Reads a page of each of the first few partitions, or the next page of the first partition. */
+    private List<Page<SegmentRecord>> leadingPages(List<PartitionKey> keys, Kept kept, @Nullable String after) {
+        List<Prefetched> set = after == null && kept == Kept.LIVE
+                ? prefetch(keys, Prefetched.Scope.LIVE_SEGMENTS)
+                : List.of(Prefetched.NOTHING);
+        List<Page<SegmentRecord>> pages = new ArrayList<>();
         for (int i = 0; i < set.size(); i++) {
             Page<SegmentRecord> live = set.get(i).live();
-            Page<SegmentRecord> page = live == null ? segments(keys.get(i), Kept.LIVE, after, MAX_PAGE) : live;
-            totals.add(Subtotal.of(page, criteria, newSinceMs));
+            pages.add(live == null ? segments(keys.get(i), kept, after, MAX_PAGE) : live);
         }
-        return totals;
+        return pages;
     }
 
     /**
@@ -197,6 +219,15 @@ public interface CatalogueListing extends AutoCloseable {
      */
     default Page<RecordedChange> historySince(PartitionKey key, long sinceMs, @Nullable String after, int limit) {
         return history(key, after, limit);
+    }
+
+    /**
+     * Does the same as {@link #history(PartitionKey, String, int)}, but may leave out the changes that the search does not
+     * select. The default leaves out what {@link #historySince} does.
+     */
+    default Page<RecordedChange> searchHistory(
+            PartitionKey key, ChangeSearch search, @Nullable String after, int limit) {
+        return historySince(key, search.sinceMs(), after, limit);
     }
 
     /** Returns the whole history of a partition. */

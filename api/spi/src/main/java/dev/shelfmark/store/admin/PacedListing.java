@@ -143,6 +143,20 @@ public final class PacedListing implements CatalogueListing {
     }
 
     @Override
+    public Page<RecordedChange> searchHistory(
+            PartitionKey key, ChangeSearch search, @Nullable String after, int limit) {
+        return pacedPage("listing of the history of " + key, () -> listing.searchHistory(key, search, after, limit));
+    }
+
+    @Override
+    public Matches search(List<PartitionKey> keys, Kept kept, SegmentSearch search, @Nullable String after) {
+        return paced(
+                "listing of the segments of " + keys.get(0),
+                () -> listing.search(keys, kept, search, after),
+                Matches::rows);
+    }
+
+    @Override
     public List<Prefetched> prefetch(List<PartitionKey> keys, Prefetched.Scope scope) {
         return paced(
                 "listing of the segments of " + keys.get(0),

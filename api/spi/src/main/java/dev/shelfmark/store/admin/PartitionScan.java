@@ -11,6 +11,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -66,8 +67,29 @@ public final class PartitionScan {
      * partition.
      */
     public Iterator<Partition> iterate(List<PartitionKey> keys, Scope scope) {
+        return inSets(keys, set -> listing.prefetch(set, scope), (key, rows) -> new Partition(this, key, rows));
+    }
+
+    /**
+     * Iterates over the partitions like {@link #iterate}, and returns the segments that match in each. For the parameters, see
+     * {@link CatalogueListing#search}.
+     */
+    public Iterator<Pages<SegmentRecord>> search(List<PartitionKey> keys, Kept kept, SegmentSearch search) {
+        return inSets(
+                keys,
+                set -> listing.search(set, kept, search, null).pages(),
+                (key, first) -> pages(
+                        first,
+                        after -> listing.search(List.of(key), kept, search, after)
+                                .pages()
+                                .get(0)));
+    }
+
+    /** Reads the next set whenever the iteration needs it, and makes an item of each partition's share. */
+    private <S, T> Iterator<T> inSets(
+            List<PartitionKey> keys, Function<List<PartitionKey>, List<S>> read, BiFunction<PartitionKey, S, T> item) {
         return new Iterator<>() {
-            private Iterator<Prefetched> set = Collections.emptyIterator();
+            private Iterator<S> set = Collections.emptyIterator();
             private int next;
 
             @Override
@@ -76,18 +98,29 @@ public final class PartitionScan {
             }
 
             @Override
-            public Partition next() {
+            public T next() {
                 if (!hasNext()) {
                     throw new NoSuchElementException();
                 }
                 if (!set.hasNext()) {
                     beforeEachRequest.run();
-                    set = listing.prefetch(ofOneRequest(keys, next, PartitionKey::clusterId), scope)
+                    set = read.apply(ofOneRequest(keys, next, PartitionKey::clusterId))
                             .iterator();
                 }
-                return new Partition(PartitionScan.this, keys.get(next++), set.next());
+                return item.apply(keys.get(next++), set.next());
             }
         };
+    }
+
+    private Pages<SegmentRecord> pages(
+            @Nullable Page<SegmentRecord> first, Function<@Nullable String, Page<SegmentRecord>> read) {
+        return Pages.of(after -> {
+            if (after == null && first != null) {
+                return first;
+            }
+            beforeEachRequest.run();
+            return read.apply(after);
+        });
     }
 
     /**
@@ -155,7 +188,7 @@ public final class PartitionScan {
 
         /** Returns all live or all deleted segments, in the same order as {@link CatalogueListing#segments}. */
         public Pages<SegmentRecord> segments(Kept kept) {
-            return pages(
+            return scan.pages(
                     kept == Kept.LIVE ? prefetched.live() : prefetched.deleted(),
                     after -> scan.listing.segments(key, kept, after, CatalogueListing.MAX_PAGE));
         }
@@ -167,20 +200,9 @@ public final class PartitionScan {
         public List<Pages<SegmentRecord>> allSegments() {
             return prefetched.all() == null
                     ? List.of(segments(Kept.LIVE), segments(Kept.DELETED))
-                    : List.of(pages(
+                    : List.of(scan.pages(
                             prefetched.all(),
                             after -> scan.listing.allSegments(key, after, CatalogueListing.MAX_PAGE)));
-        }
-
-        private Pages<SegmentRecord> pages(
-                @Nullable Page<SegmentRecord> first, Function<@Nullable String, Page<SegmentRecord>> read) {
-            return Pages.of(after -> {
-                if (after == null && first != null) {
-                    return first;
-                }
-                scan.beforeEachRequest.run();
-                return read.apply(after);
-            });
         }
 
         /** Returns the summary. Fails like {@link CatalogueListing#summary}. */

@@ -16,6 +16,7 @@ import dev.shelfmark.store.StateChange;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
+import dev.shelfmark.store.admin.ChangeSearch;
 import dev.shelfmark.store.admin.Excerpt;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.PacedListing;
@@ -24,6 +25,7 @@ import dev.shelfmark.store.admin.PartitionScan;
 import dev.shelfmark.store.admin.Prefetched;
 import dev.shelfmark.store.admin.RecordedChange;
 import dev.shelfmark.store.admin.SegmentCriteria;
+import dev.shelfmark.store.admin.SegmentSearch;
 import dev.shelfmark.store.admin.SegmentSum;
 import dev.shelfmark.store.admin.TopicPattern;
 import dev.shelfmark.store.cluster.ClusterRecord;
@@ -47,6 +49,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -243,7 +246,8 @@ public abstract class ListingContract extends StoreContract {
     }
 
     @Test
-    @DisplayName("In untidy partitions, the pages, scans, totals and excerpts agree with a plain list of the rows")
+    @DisplayName(
+            "In untidy partitions, the pages, scans, totals, searches and excerpts agree with a plain list of the rows")
     void untidyListings() {
         List<UntidyPartition> partitions = new ArrayList<>(UntidyPartition.write(store(), cluster, 4));
         for (UntidyPartition each : partitions) {
@@ -297,6 +301,79 @@ public abstract class ListingContract extends StoreContract {
                                 .toList())
                         .map(rows -> sum(rows, newSinceMs))
                         .toList());
+
+        long oldest = random.nextInt(3) == 0 ? source.anyRow().maxTimestampMs() : Long.MIN_VALUE;
+        UUID id = random.nextInt(4) == 0 ? source.anyRow().segmentId() : null;
+        assertSearch(partitions, new SegmentSearch(criteria, oldest, id));
+    }
+
+    private void assertSearch(List<UntidyPartition> partitions, SegmentSearch search) {
+        List<PartitionKey> keys = partitions.stream().map(UntidyPartition::key).toList();
+        Iterator<Pages<SegmentRecord>> live = new PartitionScan(listing, () -> {}).search(keys, Kept.LIVE, search);
+        Iterator<Pages<SegmentRecord>> deleted =
+                new PartitionScan(listing, () -> {}).search(keys, Kept.DELETED, search);
+        for (UntidyPartition each : partitions) {
+            assertThat(live.next())
+                    .as("%s", search)
+                    .containsExactlyElementsOf(each.rows(Kept.LIVE).stream()
+                            .filter(search::selects)
+                            .toList());
+            assertThat(deleted.next())
+                    .as("%s", search)
+                    .containsExactlyInAnyOrderElementsOf(each.rows(Kept.DELETED).stream()
+                            .filter(search::selects)
+                            .toList());
+        }
+    }
+
+    @Test
+    @DisplayName("A search finds each segment once and in order, beyond a page and across partitions")
+    void searchInPages() {
+        List<SegmentRecord> many = partition.put(Segments.finished(CatalogueListing.MAX_PAGE + 1));
+        TestPartition other = newPartition();
+        List<SegmentRecord> few =
+                other.put(Segments.finished(0, 9), Segments.started(10, 19), Segments.deleted(20, 29));
+        List<PartitionKey> keys = List.of(other.key(), newPartition().key(), partition.key());
+        SegmentCriteria any = SegmentCriteria.inStates(EnumSet.allOf(SegmentState.class));
+        SegmentCriteria started = SegmentCriteria.inStates(Set.of(SegmentState.COPY_SEGMENT_STARTED));
+        SegmentSearch ofDeleted =
+                new SegmentSearch(any, Long.MIN_VALUE, few.get(2).segmentId());
+
+        assertThat(search(keys, Kept.LIVE, new SegmentSearch(any, Long.MIN_VALUE, null)))
+                .containsExactly(few.subList(0, 2), List.of(), many);
+        assertThat(search(keys, Kept.LIVE, new SegmentSearch(started, Long.MIN_VALUE, null)))
+                .containsExactly(few.subList(1, 2), List.of(), List.of());
+        assertThat(search(keys, Kept.DELETED, ofDeleted)).containsExactly(few.subList(2, 3), List.of(), List.of());
+        assertThat(search(keys, Kept.LIVE, ofDeleted)).containsExactly(List.of(), List.of(), List.of());
+    }
+
+    private List<List<SegmentRecord>> search(List<PartitionKey> keys, Kept kept, SegmentSearch search) {
+        List<List<SegmentRecord>> found = new ArrayList<>();
+        new PartitionScan(listing, () -> {})
+                .search(keys, kept, search)
+                .forEachRemaining(pages -> found.add(
+                        StreamSupport.stream(pages.spliterator(), false).toList()));
+        return found;
+    }
+
+    @Test
+    @DisplayName("A search of the history has every change that it selects, at any page size")
+    void searchOfTheHistory() {
+        SegmentRecord wanted = partition.putOne(Segments.started(0, 9));
+        partition.put(Segments.started(10, 19), Segments.finished(20, 29));
+        partition.put(Segments.started(30, 39), Segments.in(SegmentState.COPY_SEGMENT_FINISHED, wanted));
+        List<RecordedChange> all = drain(10, after -> listing.history(partition.key(), after, 10));
+
+        for (ChangeSearch search : List.of(
+                new ChangeSearch(Long.MIN_VALUE, Set.of(), wanted.segmentId()),
+                new ChangeSearch(Long.MIN_VALUE, Set.of(SegmentState.COPY_SEGMENT_FINISHED), null))) {
+            for (int limit : new int[] {1, 2, 10}) {
+                assertThat(Pages.of(after -> listing.searchHistory(partition.key(), search, after, limit)))
+                        .filteredOn(search::selects)
+                        .hasSize(2)
+                        .isEqualTo(all.stream().filter(search::selects).toList());
+            }
+        }
     }
 
     private static SegmentSum sum(List<SegmentRecord> rows, long newSinceMs) {

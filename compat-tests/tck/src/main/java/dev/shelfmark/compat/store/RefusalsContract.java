@@ -18,6 +18,7 @@ import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.PartitionScan;
 import dev.shelfmark.store.admin.SegmentCriteria;
+import dev.shelfmark.store.admin.SegmentSearch;
 import dev.shelfmark.store.admin.SegmentSum;
 import dev.shelfmark.store.admin.Subtotal;
 import dev.shelfmark.store.admin.TopicPattern;
@@ -157,6 +158,24 @@ public abstract class RefusalsContract extends StoreContract {
         assertThat(total.unreadable())
                 .extracting(CatalogueListing.Unreadable::id)
                 .containsExactly(TextualId.of(corrupted.segmentId()));
+    }
+
+    @Test
+    @DisplayName("A search for any state returns a segment whose state is unknown")
+    void searchWithAnUnknownSegmentState() {
+        SegmentRecord corrupted = partition.putOne(Segments.finished(0, 9));
+        corruptible().corruptSegmentState(partition.key(), corrupted.segmentId());
+
+        for (SegmentState state : List.of(SegmentState.COPY_SEGMENT_STARTED, SegmentState.COPY_SEGMENT_FINISHED)) {
+            SegmentSearch search = new SegmentSearch(SegmentCriteria.inStates(Set.of(state)), Long.MIN_VALUE, null);
+            assertThat(listing()
+                            .search(List.of(partition.key()), CatalogueListing.Kept.LIVE, search, null)
+                            .pages()
+                            .get(0)
+                            .items())
+                    .singleElement()
+                    .isInstanceOf(CatalogueListing.Unreadable.class);
+        }
     }
 
     @Test

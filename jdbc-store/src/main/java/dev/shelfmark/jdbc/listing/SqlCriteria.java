@@ -1,0 +1,34 @@
+package dev.shelfmark.jdbc.listing;
+
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.admin.SegmentCriteria;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jdbi.v3.core.statement.Query;
+
+/** The SQL equivalent of {@link SegmentCriteria#selects}. */
+final class SqlCriteria {
+
+    /** The condition on the segment {@code s}. It passes an unknown state, so that the row is reported as unreadable. */
+    static final String CONDITION = """
+            s.state <> all (:otherStates) and s.event_timestamp_ms between :minEventTimestampMs and :maxEventTimestampMs
+            and s.max_timestamp_ms <= :maxTimestampMs and s.end_offset >= :minEndOffset
+            """;
+
+    private SqlCriteria() {}
+
+    static Query bind(Query query, SegmentCriteria criteria) {
+        return query.bind("otherStates", codesOfAllBut(criteria.states()))
+                .bind("minEventTimestampMs", criteria.minEventTimestampMs())
+                .bind("maxEventTimestampMs", criteria.maxEventTimestampMs())
+                .bind("maxTimestampMs", criteria.maxTimestampMs())
+                .bind("minEndOffset", criteria.minEndOffset());
+    }
+
+    static Integer[] codesOfAllBut(Set<SegmentState> states) {
+        return Stream.of(SegmentState.values())
+                .filter(state -> !states.contains(state))
+                .map(state -> (int) state.code())
+                .toArray(Integer[]::new);
+    }
+}
