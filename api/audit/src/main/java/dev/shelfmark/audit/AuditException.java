@@ -11,7 +11,7 @@ public sealed class AuditException extends RuntimeException permits HistoryGapEx
     public enum Kind {
         /** The settings are wrong, or the store's jar is not on the class path. */
         SETTINGS,
-        /** The store cannot be reached, or is overloaded. This is the only kind for which a retry may help. */
+        /** The store cannot be reached, or is overloaded. A retry may help. */
         UNAVAILABLE,
         /** The store refuses the login, or the login lacks the auditor's privileges. */
         ACCESS_DENIED,
@@ -24,7 +24,12 @@ public sealed class AuditException extends RuntimeException permits HistoryGapEx
         /** A row is damaged, or a newer release wrote it. See {@link Catalogue#onUnreadable}. */
         UNREADABLE,
         /** The history cannot be followed without a gap. The exception is a {@link HistoryGapException}. */
-        HISTORY_GAP
+        HISTORY_GAP,
+        /**
+         * The catalogue is not the source of truth of a selected cluster, so its rows may be out of date. See
+         * {@link Catalogue#allowingOutdated}.
+         */
+        OUTDATED
     }
 
     private final Kind kind;

@@ -29,6 +29,15 @@ import java.util.stream.Stream;
  * be included once in each state. In general, a segment that is uploaded or deleted during the call may or may not be
  * included. To leave capacity for the brokers, the catalogue pauses between its requests.
  *
+ * <h2>Outdated clusters</h2>
+ *
+ * Before a cluster's cutover, after a rollback and during a recovery, the catalogue is not its
+ * {@linkplain Cluster#sourceOfTruth source of truth}. A question that selects such a cluster fails with
+ * {@link AuditException.Kind#OUTDATED}, because an old or empty answer would look like a current one. {@link #history} and
+ * {@link #changesAfter} first deliver what was recorded, while {@link #clusters}, {@link #warnings} and the two methods that
+ * return a position always work. To ask about another cluster of the same catalogue, name it with
+ * {@link Filter#cluster(String)}.
+ *
  * <h2>Deleted topics</h2>
  *
  * When a topic is deleted or its tiering is turned off, a broker may mark a whole partition as being deleted before it
@@ -83,14 +92,21 @@ public interface Catalogue extends AutoCloseable {
      */
     Catalogue onUnreadable(Consumer<UnreadableRow> handler);
 
+    /**
+     * Returns a view of this catalogue that also answers for the clusters whose rows may be out of date, instead of failing
+     * with {@link AuditException.Kind#OUTDATED}. {@link #warnings} names those clusters. The view shares this catalogue's
+     * connections, so closing either closes both.
+     */
+    Catalogue allowingOutdated();
+
     /** Returns the Kafka clusters that are registered in this catalogue, ordered by id. */
     List<Cluster> clusters();
 
     /**
      * Returns the reasons why answers about the filter's partitions may be out of date or incomplete, as sentences that
-     * you can show to a user. The list is empty in normal operation. It has an entry, for example, before a cluster's
-     * cutover, when the catalogue is only a copy, and after the database has lost commits. The other methods answer
-     * regardless, so call this method before you conclude that some data does not exist.
+     * you can show to a user. The list is empty in normal operation. It has an entry for each outdated
+     * cluster, and whenever brokers have noticed that the database has lost commits. In the second case the other methods
+     * still answer, so call this method before you conclude that some data does not exist.
      */
     List<String> warnings(Filter filter);
 
@@ -133,15 +149,21 @@ public interface Catalogue extends AutoCloseable {
     Stream<Segment> segments(Filter filter);
 
     /**
-     * Finds the segment that holds an offset, in any leader epoch. This reads only a few rows, however many segments the
+     * Finds the segment from which a broker would read an offset. This reads only a few rows, however many segments the
      * partition has.
+     *
+     * <p>A record counts as abandoned by an unclean election, and its segment is not the answer, if a later leader epoch
+     * began at or before its offset. The catalogue learns of an epoch only from uploads, so a broker may answer differently
+     * until the new leader has uploaded a segment, or if a second unclean election has returned to the earlier log. If you
+     * know the offset's epoch in the leader's log, pass it to {@link #lookUp(Partition, long, int)}.
      *
      * @throws IllegalArgumentException if the offset is negative
      */
     Lookup lookUp(Partition partition, long offset);
 
     /**
-     * Finds the segment from which a broker would read an offset of a leader epoch.
+     * Finds the segment from which a broker would read an offset, given that the offset has this leader epoch in the
+     * leader's log.
      *
      * @throws IllegalArgumentException if the offset or the epoch is negative
      */
@@ -149,11 +171,8 @@ public interface Catalogue extends AutoCloseable {
 
     /**
      * Finds the first segment that has a record with this timestamp or a later one, as a broker does for
-     * {@code offsetsForTimes}. This reads every live segment of the partition.
-     *
-     * <p>A segment counts as abandoned by an unclean election, and is not the answer, if a later leader epoch begins at or
-     * before its last offset. The catalogue learns of an epoch only from uploads, so a broker may answer differently until
-     * the new leader has uploaded a segment, or if a second unclean election has returned to the earlier log.
+     * {@code offsetsForTimes}. Like a broker, it passes over a segment whose last record
+     * {@linkplain #lookUp(Partition, long) was abandoned}. The store examines the segments up to the answer.
      *
      * @param fromOffset segments that end before this offset are ignored. Pass the log start offset if you know it, or 0
      */
@@ -191,7 +210,8 @@ public interface Catalogue extends AutoCloseable {
      * Returns the changes that follow a position, and the next position. If you always continue from the position of the
      * last answer, you get every change exactly once, in each partition's order, or else an exception. The deletion mark
      * and a cluster's first migration have no history, and are not gaps. What has changed after a rollback is a gap, which is
-     * reported when the next migration imports it. Until then the cluster has no changes, and only {@link #warnings} tells why.
+     * reported when the next migration imports it. Until then, a call fails with
+     * {@link AuditException.Kind#OUTDATED} once it has no more changes of that cluster, and the position stays valid.
      *
      * <p>Call this more often than {@code history.retention.ms}. After a longer pause, the deletion of a segment can go
      * unnoticed if its partition was also imported, repaired or deleted.

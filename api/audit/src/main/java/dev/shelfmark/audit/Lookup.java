@@ -7,7 +7,7 @@ import java.util.Optional;
  * The result of looking up an offset or a time. Usually {@link #segment} is all that you need, while the candidates
  * explain why other segments with the same offset do not qualify.
  *
- * @param candidates the live segments that contain the offset, beginning with those that a broker would read. A lookup
+ * @param candidates the live segments that contain the offset, beginning with the one that a broker would read. A lookup
  *     by time has its answer, and then the segments that it has passed over because of an unclean election
  */
 public record Lookup(List<Candidate> candidates) {
@@ -18,9 +18,7 @@ public record Lookup(List<Candidate> candidates) {
     }
 
     /**
-     * Returns the segment from which a broker would read; empty if no finished segment qualifies. After an unclean election,
-     * an offset can exist in several leader epochs, each with an answer of its own. If you have not named the epoch, this
-     * method returns the answer for the highest epoch.
+     * Returns the segment from which a broker would read; empty if no finished segment qualifies.
      */
     public Optional<Segment> segment() {
         return candidates.stream()

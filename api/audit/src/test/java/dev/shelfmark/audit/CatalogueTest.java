@@ -29,7 +29,9 @@ import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.ListedPartition;
+import dev.shelfmark.store.admin.Matches;
 import dev.shelfmark.store.admin.RecordedChange;
+import dev.shelfmark.store.admin.SegmentSearch;
 import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.ClusterRecord;
@@ -63,6 +65,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The API on the store in memory. The stores' contracts ensure that the other stores list and add up in the same way. */
 final class CatalogueTest {
@@ -81,6 +85,8 @@ final class CatalogueTest {
 
     private int pagesOfSegments;
     private int pagesOfPartitions;
+    private int searches;
+    private final List<PartitionKey> historiesRead = new ArrayList<>();
     private int mostIdsBetweenCommits = Integer.MAX_VALUE;
     private UnaryOperator<CatalogueListing.Listed<SegmentRecord>> damage = UnaryOperator.identity();
 
@@ -217,6 +223,8 @@ final class CatalogueTest {
         assertThat(catalogue.segments(ORDERS))
                 .extracting(Segment::state)
                 .containsExactly(Segment.State.DELETE_SEGMENT_STARTED);
+        assertThat(starts(ORDERS.states(Segment.State.DELETE_SEGMENT_STARTED))).containsExactly(0L);
+        assertThat(starts(ORDERS.states(Segment.State.COPY_SEGMENT_FINISHED))).isEmpty();
         assertThat(catalogue.topics(ORDERS).get(0).totals().segments()).isZero();
         assertThat(catalogue
                         .topics(ORDERS.states(Segment.State.DELETE_SEGMENT_STARTED))
@@ -239,18 +247,99 @@ final class CatalogueTest {
         Partition partition = catalogue.partitions(ORDERS).get(0);
         assertThat(catalogue.lookUpTime(partition, daysAgo(1), 0).segment().map(Segment::id))
                 .contains(ofLaterEpoch);
-        put(orders0, 5, 3, 0, COPY_SEGMENT_STARTED);
-
         assertThat(catalogue.lookUp(partition, 7, 1).segment().map(Segment::id)).contains(uploadedAgain);
+        assertThat(catalogue.lookUp(partition, 4).segment().map(Segment::id)).contains(uploadedAgain);
         assertThat(catalogue.lookUp(partition, 7).segment().map(Segment::id)).contains(ofLaterEpoch);
         assertThat(catalogue.lookUp(partition, 7).candidates())
                 .extracting(Lookup.Candidate::answer)
-                .containsExactly(true, true, false, false);
+                .containsExactly(true, false, false);
         assertThat(catalogue.lookUp(partition, 15).segment()).isEmpty();
+
+        put(orders0, 5, 3, 0, COPY_SEGMENT_STARTED);
+
         assertThat(catalogue.lookUpTime(partition, daysAgo(1), 0).candidates())
                 .as("once epoch 3 has begun to upload the same offsets")
                 .extracting(Lookup.Candidate::answer)
                 .containsExactly(false);
+        assertThat(catalogue.lookUp(partition, 7).segment()).isEmpty();
+    }
+
+    @Test
+    void aSegmentBeyondTheUploadsOfTheNewLeaderIsAbandonedByOffsetAsByTime() {
+        String kept = put(orders0, 0, 0, 9, COPY_SEGMENT_FINISHED);
+        put(orders0, 10, 0, 8, COPY_SEGMENT_FINISHED);
+        put(orders0, 20, 0, 2, COPY_SEGMENT_FINISHED);
+        put(orders0, 10, 1, 5, COPY_SEGMENT_FINISHED);
+        Partition partition = catalogue.partitions(ORDERS).get(0);
+
+        for (Lookup lookup : List.of(catalogue.lookUp(partition, 20), catalogue.lookUpTime(partition, daysAgo(3), 0))) {
+            assertThat(lookup.segment()).isEmpty();
+            assertThat(lookup.candidates())
+                    .singleElement()
+                    .extracting(Lookup.Candidate::why)
+                    .asString()
+                    .contains("abandoned");
+        }
+        assertThat(catalogue.lookUp(partition, 9).segment().map(Segment::id)).contains(kept);
+    }
+
+    @ParameterizedTest
+    @EnumSource(ClusterState.class)
+    void everyQuestionFailsUnlessTheCatalogueIsTheSourceOfTruth(ClusterState state) {
+        fill();
+        Partition partition = catalogue.partitions(ORDERS).get(0);
+        database.putCluster(new ClusterRecord("c", state, 2, NOW, "test", ""));
+        database.putCluster(new ClusterRecord("current", ClusterState.READY, 1, NOW, "test", ""));
+        String position = catalogue.newestPosition(Filter.all());
+        List<Consumer<Catalogue>> questions = List.of(
+                asked -> asked.partitions(ORDERS),
+                asked -> asked.topics(ORDERS),
+                asked -> asked.topics(ORDERS, segment -> {}),
+                asked -> asked.segments(Filter.all().topic("created since")),
+                asked -> asked.lookUp(partition, 25),
+                asked -> asked.lookUp(partition, 25, 1),
+                asked -> asked.lookUpTime(partition, NOW, 0),
+                asked -> asked.history(ORDERS).forEach(change -> {}),
+                asked -> asked.changesAfter(position));
+
+        for (Consumer<Catalogue> question : questions) {
+            if (state.sourceOfTruth() == ClusterState.SourceOfTruth.CATALOGUE) {
+                question.accept(catalogue);
+            } else {
+                assertFails(Kind.OUTDATED, () -> question.accept(catalogue.onUnreadable(row -> {})));
+                assertThatThrownBy(() -> question.accept(catalogue))
+                        .hasMessageContainingAll("cluster c ", "allowingOutdated");
+            }
+            question.accept(catalogue.allowingOutdated().onUnreadable(row -> {}));
+        }
+        assertThat(catalogue.topics(Filter.all().cluster("current"))).isEmpty();
+        assertThat(catalogue.allowingOutdated().segments(ORDERS)).hasSize(5);
+    }
+
+    @Test
+    void theHistoryAndAFeedFirstDeliverWhatWasRecorded() {
+        put(orders0, 0, 1, 1, COPY_SEGMENT_FINISHED);
+        database.putCluster(new ClusterRecord("c", ClusterState.BRIDGED, 2, NOW, "test", ""));
+        List<Change> delivered = new ArrayList<>();
+
+        assertFails(Kind.OUTDATED, () -> catalogue.history(ORDERS).forEach(delivered::add));
+        Changes last = catalogue.changesAfter(catalogue.oldestPosition(ORDERS));
+
+        assertThat(last.changes()).hasSize(2).isEqualTo(delivered);
+        assertThat(last.hasMore()).isTrue();
+        assertFails(Kind.OUTDATED, () -> catalogue.changesAfter(last.position()));
+    }
+
+    @Test
+    void theStoreFiltersSegmentsAndOnlyOnePartitionsHistoryIsReadForASegment() {
+        fill();
+        String id = put(orders1, 110, 1, 0, DELETE_SEGMENT_FINISHED);
+
+        assertThat(starts(Filter.all().states(Segment.State.COPY_SEGMENT_STARTED)))
+                .containsExactly(40L);
+        assertThat(searches).isPositive();
+        assertThat(catalogue.history(Filter.all().segment(id))).hasSize(4);
+        assertThat(historiesRead).containsExactly(orders1);
     }
 
     @Test
@@ -449,6 +538,12 @@ final class CatalogueTest {
         }
 
         @Override
+        public Matches search(List<PartitionKey> keys, Kept kept, SegmentSearch search, @Nullable String after) {
+            searches++;
+            return CatalogueListing.super.search(keys, kept, search, after);
+        }
+
+        @Override
         public void verify() {}
 
         @Override
@@ -464,6 +559,7 @@ final class CatalogueTest {
 
         @Override
         public Page<RecordedChange> history(PartitionKey key, @Nullable String after, int limit) {
+            historiesRead.add(key);
             return store.listing().history(key, after, limit);
         }
 

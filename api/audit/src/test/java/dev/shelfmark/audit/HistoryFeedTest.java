@@ -417,7 +417,7 @@ final class HistoryFeedTest {
         position = catalogue().newestPosition(Filter.all());
         importing = true;
         upload(ORDERS);
-        assertThat(poll()).isEmpty();
+        assertOutdated();
         upload(ORDERS);
         upload(OTHER);
         importing = false;
@@ -430,6 +430,14 @@ final class HistoryFeedTest {
         letEverythingExpire();
         position = beforeCutover;
         acceptGap("expired", "orders-0");
+    }
+
+    /** Expects a failure, and then polls as a program does that allows outdated clusters. */
+    private void assertOutdated() {
+        assertThat(assertThrows(AuditException.class, this::poll).kind()).isEqualTo(AuditException.Kind.OUTDATED);
+        Changes changes = catalogue().allowingOutdated().changesAfter(position);
+        assertThat(changes.changes()).isEmpty();
+        position = changes.position();
     }
 
     private void moveCluster(ClusterState state) {
@@ -448,9 +456,9 @@ final class HistoryFeedTest {
         if (beginsAfterRollback) {
             position = catalogue().newestPosition(Filter.all());
         }
-        assertThat(poll()).isEmpty();
+        assertOutdated();
         moveCluster(ClusterState.IMPORTING);
-        assertThat(poll()).isEmpty();
+        assertOutdated();
         importing = true;
         delete(ORDERS, expiring);
         importing = false;

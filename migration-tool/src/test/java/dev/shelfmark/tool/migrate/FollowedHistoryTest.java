@@ -3,6 +3,7 @@ package dev.shelfmark.tool.migrate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.shelfmark.audit.AuditException;
 import dev.shelfmark.audit.Catalogue;
 import dev.shelfmark.audit.Change;
 import dev.shelfmark.audit.Changes;
@@ -45,16 +46,21 @@ class FollowedHistoryTest extends MigratingCluster {
         return changes.changes();
     }
 
+    private void assertOutdated() {
+        assertThat(assertThrows(AuditException.class, this::poll).kind()).isEqualTo(AuditException.Kind.OUTDATED);
+    }
+
     @Test
     void onlyTheReturnAfterARollbackIsAGap() {
-        assertThat(poll()).isEmpty();
+        assertOutdated();
         history.write(30);
         migrate().exits(0);
         assertThat(poll()).isEmpty();
 
         rollback().exits(0);
-        assertThat(poll()).isEmpty();
-        Segment expired = catalogue.segments(Filter.all()).findFirst().orElseThrow();
+        assertOutdated();
+        Segment expired =
+                catalogue.allowingOutdated().segments(Filter.all()).findFirst().orElseThrow();
         deleteInTopic(expired);
         migrate().exits(0);
 

@@ -10,23 +10,28 @@ import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StateChange.OfSegment;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import dev.shelfmark.store.admin.CatalogueListing.Unreadable;
+import dev.shelfmark.store.admin.ChangeSearch;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.Pages;
 import dev.shelfmark.store.admin.PartitionScan;
 import dev.shelfmark.store.admin.Prefetched.Scope;
 import dev.shelfmark.store.admin.RecordedChange;
 import dev.shelfmark.store.admin.SegmentCriteria;
+import dev.shelfmark.store.admin.SegmentSearch;
 import dev.shelfmark.store.admin.SegmentSum;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -133,10 +138,9 @@ public record CatalogueRows(CatalogueListing listing, Runnable beforeEachRequest
      * segments come first, so that we do not miss a segment that is deleted during the scan.
      */
     public Iterator<PartitionRows> segments(List<ListedPartition> partitions, boolean withDeleted) {
-        List<PartitionKey> keys = partitions.stream().map(ListedPartition::key).toList();
         List<Kept> kinds = withDeleted ? List.of(Kept.LIVE, Kept.DELETED) : List.of(Kept.LIVE);
         Iterator<PartitionScan.Partition> scan =
-                scan().iterate(keys, withDeleted ? Scope.ALL_SEGMENTS : Scope.LIVE_SEGMENTS);
+                scan().iterate(keys(partitions), withDeleted ? Scope.ALL_SEGMENTS : Scope.LIVE_SEGMENTS);
         return partitions.stream()
                 .map(partition -> {
                     PartitionScan.Partition scanned = scan.next();
@@ -150,6 +154,53 @@ public record CatalogueRows(CatalogueListing listing, Runnable beforeEachRequest
                                     row -> isMarked(partition) ? DeletionMark.covered(row, partition.version()) : row));
                 })
                 .iterator();
+    }
+
+    /**
+     * Returns each partition, in the given order, with the segments that meet the conditions. The store filters them where it
+     * can, but not under the deletion mark, which it ignores.
+     */
+    Iterator<PartitionRows> segments(List<ListedPartition> partitions, Conditions conditions) {
+        Optional<Kept> kept = conditions.searchable();
+        Predicate<ListedPartition> byStore = partition -> kept.isPresent() && !isMarked(partition);
+        Iterator<Pages<SegmentRecord>> searched = scan().search(
+                        keys(partitions.stream().filter(byStore).toList()),
+                        kept.orElse(Kept.LIVE),
+                        conditions.segments());
+        Iterator<PartitionRows> listed =
+                segments(partitions.stream().filter(byStore.negate()).toList(), conditions.includesDeleted());
+        return partitions.stream()
+                .map(partition -> new PartitionRows(
+                        partition,
+                        byStore.test(partition)
+                                ? LazyStreams.of(reporting(searched.next(), partition.key()))
+                                : listed.next().segments().filter(conditions.segments()::selects)))
+                .iterator();
+    }
+
+    private static List<PartitionKey> keys(List<ListedPartition> partitions) {
+        return partitions.stream().map(ListedPartition::key).toList();
+    }
+
+    /**
+     * Returns the partitions whose history may mention a segment. Ids are unique within a cluster, so the segment's row
+     * rules out the cluster's other partitions. Once the row has been purged, any of them may have had the segment.
+     */
+    List<ListedPartition> thatMayHaveHad(UUID segmentId, List<ListedPartition> partitions) {
+        SegmentSearch search = new SegmentSearch(
+                SegmentCriteria.inStates(EnumSet.allOf(SegmentState.class)), Long.MIN_VALUE, segmentId);
+        List<PartitionKey> keys = keys(partitions);
+        Set<PartitionKey> having = new HashSet<>();
+        for (Kept kept : Kept.values()) {
+            Iterator<Pages<SegmentRecord>> found = scan().search(keys, kept, search);
+            keys.forEach(
+                    key -> found.next().onUnreadable(row -> having.add(key)).forEach(row -> having.add(key)));
+        }
+        Set<String> clusters = having.stream().map(PartitionKey::clusterId).collect(Collectors.toSet());
+        return partitions.stream()
+                .filter(each -> having.contains(each.key())
+                        || !clusters.contains(each.key().clusterId()))
+                .toList();
     }
 
     static boolean isMarked(ListedPartition partition) {
@@ -171,10 +222,10 @@ public record CatalogueRows(CatalogueListing listing, Runnable beforeEachRequest
         });
     }
 
-    /** Returns a partition's history. The store may leave out the entries that were recorded before the given time. */
-    Pages<RecordedChange> historySince(PartitionKey key, long sinceMs) {
+    /** Returns a partition's history. The store may leave out the entries that the search does not select. */
+    Pages<RecordedChange> history(PartitionKey key, ChangeSearch search) {
         Pages<RecordedChange> pages =
-                Pages.of(after -> listing.historySince(key, sinceMs, after, CatalogueListing.MAX_PAGE));
+                Pages.of(after -> listing.searchHistory(key, search, after, CatalogueListing.MAX_PAGE));
         return reporting(pages, key).beforeEachPage(beforeEachRequest);
     }
 

@@ -2,14 +2,16 @@ package dev.shelfmark.audit.internal;
 
 import dev.shelfmark.audit.Filter;
 import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
-import dev.shelfmark.store.StateChange.OfSegment;
 import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.admin.CatalogueListing.Kept;
+import dev.shelfmark.store.admin.ChangeSearch;
 import dev.shelfmark.store.admin.RecordedChange;
 import dev.shelfmark.store.admin.SegmentCriteria;
+import dev.shelfmark.store.admin.SegmentSearch;
 import dev.shelfmark.store.admin.TopicPattern;
 import java.time.Instant;
+import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -18,10 +20,15 @@ import java.util.stream.Collectors;
 /** A {@link Filter} in the store's terms. */
 final class Conditions {
 
+    static final Set<SegmentState> LIVE =
+            Set.copyOf(EnumSet.complementOf(EnumSet.of(SegmentState.DELETE_SEGMENT_FINISHED)));
+
     private final Filter filter;
     private final Optional<TopicPattern> topics;
     private final Optional<UUID> segmentId;
     private final SegmentCriteria criteria;
+    private final SegmentSearch segments;
+    private final ChangeSearch changes;
 
     /** Uses the default states if the filter names none. */
     Conditions(Filter filter, Set<SegmentState> defaultStates) {
@@ -37,6 +44,8 @@ final class Conditions {
                 filter.until().map(Conditions::lastMillisBefore).orElse(Long.MAX_VALUE),
                 filter.olderThan().map(Conditions::lastMillisBefore).orElse(Long.MAX_VALUE),
                 filter.fromOffset().orElse(Long.MIN_VALUE));
+        this.segments = new SegmentSearch(criteria, Long.MIN_VALUE, segmentId.orElse(null));
+        this.changes = new ChangeSearch(criteria.minEventTimestampMs(), named, segmentId.orElse(null));
     }
 
     /**
@@ -70,6 +79,26 @@ final class Conditions {
         return criteria;
     }
 
+    SegmentSearch segments() {
+        return segments;
+    }
+
+    ChangeSearch changes() {
+        return changes;
+    }
+
+    /**
+     * Returns the segments among which the store can search. That is pointless if all live segments are wanted. For live and
+     * deleted ones together it would be wrong, because two searches could both miss a segment that is being deleted.
+     */
+    Optional<Kept> searchable() {
+        if (includesDeleted()) {
+            return criteria.states().size() == 1 ? Optional.of(Kept.DELETED) : Optional.empty();
+        }
+        boolean selectsAll = segmentId.isEmpty() && criteria.equals(SegmentCriteria.inStates(LIVE));
+        return selectsAll ? Optional.empty() : Optional.of(Kept.LIVE);
+    }
+
     boolean includesDeleted() {
         return criteria.states().contains(SegmentState.DELETE_SEGMENT_FINISHED);
     }
@@ -86,23 +115,7 @@ final class Conditions {
         return filter.partitions().isEmpty() || filter.partitions().contains(key.partition());
     }
 
-    boolean selects(SegmentRecord segment) {
-        return criteria.selects(segment)
-                && segmentId.map(segment.segmentId()::equals).orElse(true);
-    }
-
-    /**
-     * A change to the whole partition has neither a segment id nor a segment state, so a filter on either excludes it.
-     */
     boolean selects(RecordedChange recorded) {
-        long recordedMs = recorded.recordedAt().toEpochMilli();
-        if (recordedMs < criteria.minEventTimestampMs() || recordedMs > criteria.maxEventTimestampMs()) {
-            return false;
-        }
-        if (recorded.change() instanceof OfSegment change) {
-            return criteria.states().contains(change.to())
-                    && segmentId.map(change.segmentId()::equals).orElse(true);
-        }
-        return filter.states().isEmpty() && segmentId.isEmpty();
+        return changes.selects(recorded) && recorded.recordedAt().toEpochMilli() <= criteria.maxEventTimestampMs();
     }
 }

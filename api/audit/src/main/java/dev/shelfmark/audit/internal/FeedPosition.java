@@ -3,6 +3,7 @@ package dev.shelfmark.audit.internal;
 import dev.shelfmark.audit.Filter;
 import dev.shelfmark.store.CommitId;
 import dev.shelfmark.store.PartitionKey;
+import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -11,8 +12,8 @@ import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Collection;
@@ -76,16 +77,23 @@ record FeedPosition(Filter filter, Set<String> clustersInUse, Map<PartitionKey, 
         out.writeLong(cursor.gapsAcceptedUpTo());
     }
 
+    /** Reads the text as a stream, so that only what is a position takes memory, however far the text unpacks. */
     static FeedPosition parse(String text) {
         String problem =
                 "this is not a complete position of the history; was it cut off, or written by a newer release?";
         if (!text.startsWith(FORMAT)) {
             throw new IllegalArgumentException(problem);
         }
-        try (InputStream unzipped = new GZIPInputStream(new ByteArrayInputStream(
-                Base64.getUrlDecoder().decode(text.substring(FORMAT.length()).strip())))) {
-            return read(new DataInputStream(new ByteArrayInputStream(unzipped.readAllBytes())));
-        } catch (IOException | IllegalArgumentException e) {
+        try (DataInputStream in = new DataInputStream(new BufferedInputStream(
+                new GZIPInputStream(new ByteArrayInputStream(Base64.getUrlDecoder()
+                        .decode(text.substring(FORMAT.length()).strip())))))) {
+            FeedPosition position = read(in);
+            // Reaching the end also verifies the checksum.
+            if (in.read() >= 0) {
+                throw new IOException("the position is followed by other data");
+            }
+            return position;
+        } catch (IOException | IllegalArgumentException | DateTimeException | ArithmeticException e) {
             throw new IllegalArgumentException(problem, e);
         }
     }

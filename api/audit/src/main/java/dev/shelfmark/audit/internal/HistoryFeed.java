@@ -69,7 +69,13 @@ final class HistoryFeed {
         return new FeedPosition(filter, feed.clustersInUse(), cursors).text();
     }
 
-    Changes poll() {
+    /** Returns the selected clusters as they were before the partitions were listed. */
+    List<ClusterRecord> clusters() {
+        return clusters;
+    }
+
+    /** Delivers what the outdated clusters have recorded, and fails once that is done. */
+    Changes poll(OutdatedClusters outdated) {
         Map<ListedPartition, Step> steps = readSteps();
         requireNoGap(steps);
 
@@ -87,6 +93,13 @@ final class HistoryFeed {
         }
         // The partitions that we have not reached may still have an import ahead of them.
         Set<String> inUse = hasMore ? from.clustersInUse() : clustersInUse();
+        // After an outdated cluster's last changes, the caller should ask again at once, and so learn why they have
+        // ended.
+        hasMore |= changes.stream()
+                .anyMatch(change -> outdated.contains(change.partition().cluster()));
+        if (!hasMore) {
+            outdated.requireNone();
+        }
         return new Changes(changes, new FeedPosition(from.filter(), inUse, cursors).text(), hasMore);
     }
 

@@ -22,20 +22,27 @@ final class LazyStreams {
      * is unsuitable, because it reads a whole part into memory if the consumer uses {@link Stream#iterator}.
      */
     static <P, T> Stream<T> flatten(Iterator<P> parts, Function<P, Iterator<T>> itemsOf) {
-        return StreamSupport.stream(new Flattened<>(parts, itemsOf), false);
+        return flatten(parts, itemsOf, () -> {});
+    }
+
+    /** Like {@link #flatten(Iterator, Function)}, with a check that runs after the last item and may fail the stream. */
+    static <P, T> Stream<T> flatten(Iterator<P> parts, Function<P, Iterator<T>> itemsOf, Runnable atEnd) {
+        return StreamSupport.stream(new Flattened<>(parts, itemsOf, atEnd), false);
     }
 
     private static final class Flattened<P, T> extends Spliterators.AbstractSpliterator<T> {
 
         private final Iterator<P> parts;
         private final Function<P, Iterator<T>> itemsOf;
+        private final Runnable atEnd;
         private Iterator<T> current = Collections.emptyIterator();
         private @Nullable RuntimeException failure;
 
-        Flattened(Iterator<P> parts, Function<P, Iterator<T>> itemsOf) {
+        Flattened(Iterator<P> parts, Function<P, Iterator<T>> itemsOf, Runnable atEnd) {
             super(Long.MAX_VALUE, ORDERED | NONNULL);
             this.parts = parts;
             this.itemsOf = itemsOf;
+            this.atEnd = atEnd;
         }
 
         @Override
@@ -67,7 +74,11 @@ final class LazyStreams {
             while (!current.hasNext() && parts.hasNext()) {
                 current = itemsOf.apply(parts.next());
             }
-            return current.hasNext();
+            if (current.hasNext()) {
+                return true;
+            }
+            atEnd.run();
+            return false;
         }
 
         /** Never splits, because a parallel stream would read ever larger batches into memory. */

@@ -22,15 +22,17 @@ import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.PacedListing;
 import dev.shelfmark.store.admin.RecordedChange;
+import dev.shelfmark.store.cluster.ClusterRecord;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
-import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigException;
@@ -39,27 +41,27 @@ import org.slf4j.LoggerFactory;
 /** Implements the audit API on top of a store's listing. */
 public final class ListingCatalogue implements Catalogue {
 
-    private static final Set<SegmentState> LIVE =
-            Set.copyOf(EnumSet.complementOf(EnumSet.of(SegmentState.DELETE_SEGMENT_FINISHED)));
-
     private final CatalogueStore store;
     private final CatalogueRows rows;
     private final Clock clock;
+    private final boolean allowsOutdated;
 
-    /** Shared with the views that {@link #onUnreadable} returns. */
+    /** Shared with the views that {@link #onUnreadable} and {@link #allowingOutdated} return. */
     private final AtomicBoolean closed;
 
     /**
      * Creates a catalogue that reads its segments from {@code rows}. The store is used only for the warnings, and is
-     * closed with the catalogue.
+     * closed with the catalogue. It also answers for outdated clusters, because a command deals with those itself.
      */
     public ListingCatalogue(CatalogueStore store, CatalogueRows rows, Clock clock) {
-        this(store, rows, clock, new AtomicBoolean());
+        this(store, rows, clock, true, new AtomicBoolean());
     }
 
-    private ListingCatalogue(CatalogueStore store, CatalogueRows rows, Clock clock, AtomicBoolean closed) {
+    private ListingCatalogue(
+            CatalogueStore store, CatalogueRows rows, Clock clock, boolean allowsOutdated, AtomicBoolean closed) {
         this.store = store;
         this.clock = clock;
+        this.allowsOutdated = allowsOutdated;
         this.closed = closed;
         Runnable beforeEachRequest = () -> {
             requireOpen(closed);
@@ -109,9 +111,10 @@ public final class ListingCatalogue implements Catalogue {
         }
     }
 
-    /** Creates a catalogue that throws when it meets an unreadable row. */
+    /** Creates a catalogue that throws when it meets an unreadable row or an outdated cluster. */
     public static Catalogue of(CatalogueStore store, CatalogueListing listing, Clock clock) {
-        return new ListingCatalogue(store, new CatalogueRows(listing, () -> {}, ListingCatalogue::fail), clock);
+        return new ListingCatalogue(
+                store, new CatalogueRows(listing, () -> {}, ListingCatalogue::fail), clock, false, new AtomicBoolean());
     }
 
     static void fail(UnreadableRow row) {
@@ -121,7 +124,26 @@ public final class ListingCatalogue implements Catalogue {
     @Override
     public Catalogue onUnreadable(Consumer<UnreadableRow> handler) {
         return new ListingCatalogue(
-                store, new CatalogueRows(rows.listing(), rows.beforeEachRequest(), handler), clock, closed);
+                store,
+                new CatalogueRows(rows.listing(), rows.beforeEachRequest(), handler),
+                clock,
+                allowsOutdated,
+                closed);
+    }
+
+    @Override
+    public Catalogue allowingOutdated() {
+        return new ListingCatalogue(store, rows, clock, true, closed);
+    }
+
+    private OutdatedClusters outdated(Supplier<List<ClusterRecord>> selected) {
+        return allowsOutdated ? OutdatedClusters.NONE : OutdatedClusters.among(ask(selected));
+    }
+
+    /** Asks a question that has no right answer if one of the filter's clusters is outdated. */
+    private <T> T askIfCurrent(Filter filter, Supplier<T> question) {
+        outdated(() -> rows.clusters(filter)).requireNone();
+        return ask(question);
     }
 
     @Override
@@ -143,26 +165,25 @@ public final class ListingCatalogue implements Catalogue {
     }
 
     private List<ListedPartition> listed(Filter filter) {
-        return ask(() -> rows.partitions(filter));
+        return askIfCurrent(filter, () -> rows.partitions(filter));
     }
 
     @Override
     public List<Topic> topics(Filter filter) {
-        return ask(() -> new TopicTotals(rows, filter, clock.instant()).fromStore());
+        return askIfCurrent(filter, () -> new TopicTotals(rows, filter, clock.instant()).fromStore());
     }
 
     @Override
     public List<Topic> topics(Filter filter, Consumer<Segment> counted) {
-        return ask(() -> new TopicTotals(rows, filter, clock.instant()).fromRows(counted));
+        return askIfCurrent(filter, () -> new TopicTotals(rows, filter, clock.instant()).fromRows(counted));
     }
 
     @Override
     public Stream<Segment> segments(Filter filter) {
-        Conditions conditions = new Conditions(filter, LIVE);
-        return LazyStreams.flatten(rows.segments(listed(filter), conditions.includesDeleted()), found -> {
+        Conditions conditions = new Conditions(filter, Conditions.LIVE);
+        return LazyStreams.flatten(rows.segments(listed(filter), conditions), found -> {
             Partition partition = Values.partition(found.partition());
             return found.segments()
-                    .filter(conditions::selects)
                     .map(record -> Values.segment(partition, record))
                     .iterator();
         });
@@ -170,17 +191,22 @@ public final class ListingCatalogue implements Catalogue {
 
     @Override
     public Lookup lookUp(Partition partition, long offset) {
-        return ask(() -> new OffsetLookup(rows.listing(), partition).ofOffset(offset, null));
+        return askLookup(partition, lookup -> lookup.ofOffset(offset, null));
     }
 
     @Override
     public Lookup lookUp(Partition partition, long offset, int leaderEpoch) {
-        return ask(() -> new OffsetLookup(rows.listing(), partition).ofOffset(offset, leaderEpoch));
+        return askLookup(partition, lookup -> lookup.ofOffset(offset, leaderEpoch));
     }
 
     @Override
     public Lookup lookUpTime(Partition partition, Instant time, long fromOffset) {
-        return ask(() -> new OffsetLookup(rows.listing(), partition).ofTimestamp(time, fromOffset));
+        return askLookup(partition, lookup -> lookup.ofTimestamp(time, fromOffset));
+    }
+
+    private Lookup askLookup(Partition partition, Function<OffsetLookup, Lookup> question) {
+        return askIfCurrent(
+                Filter.of(partition), () -> question.apply(new OffsetLookup(rows.listing(), partition, null)));
     }
 
     @Override
@@ -189,13 +215,24 @@ public final class ListingCatalogue implements Catalogue {
             throw new IllegalArgumentException("olderThan and fromOffset select segments, but not changes: " + filter);
         }
         Conditions conditions = new Conditions(filter, EnumSet.allOf(SegmentState.class));
-        Instant since = filter.since().orElse(Instant.MIN);
-        return LazyStreams.flatten(listed(filter).iterator(), partition -> {
-            Stream<RecordedChange> entries =
-                    LazyStreams.of(rows.historySince(partition.key(), Conditions.millis(since)));
-            return rows.changes(partition, entries.filter(conditions::selects).iterator())
-                    .iterator();
+        OutdatedClusters outdated = outdated(() -> rows.clusters(filter));
+        List<ListedPartition> partitions = ask(() -> {
+            UUID segmentId = conditions.changes().segmentId();
+            return segmentId == null
+                    ? rows.partitions(filter)
+                    : rows.thatMayHaveHad(segmentId, rows.partitions(filter));
         });
+        return LazyStreams.flatten(
+                partitions.iterator(),
+                partition -> {
+                    Stream<RecordedChange> entries =
+                            LazyStreams.of(rows.history(partition.key(), conditions.changes()));
+                    return rows.changes(
+                                    partition,
+                                    entries.filter(conditions::selects).iterator())
+                            .iterator();
+                },
+                outdated::requireNone);
     }
 
     @Override
@@ -211,7 +248,10 @@ public final class ListingCatalogue implements Catalogue {
 
     @Override
     public Changes changesAfter(String position) {
-        return ask(() -> new HistoryFeed(rows, FeedPosition.parse(position)).poll());
+        return ask(() -> {
+            HistoryFeed feed = new HistoryFeed(rows, FeedPosition.parse(position));
+            return feed.poll(outdated(feed::clusters));
+        });
     }
 
     @Override

@@ -15,29 +15,36 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
+import dev.shelfmark.store.admin.PartitionScan;
+import dev.shelfmark.store.admin.SegmentCriteria;
+import dev.shelfmark.store.admin.SegmentSearch;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks up an offset or a time, and explains the result. For an offset, the answer comes from the same index that
- * brokers use, and this class explains why the other segments do not qualify.
+ * Looks up an offset or a time, and explains the result. For an offset, the answer comes from the same index that brokers
+ * use. In both kinds of lookup, a segment qualifies only if the {@link CurrentLog} still has its record.
+ *
+ * @param leader the log as the partition's leader has it, or null to infer it from the catalogue
  */
-record OffsetLookup(CatalogueListing listing, Partition partition) {
+public record OffsetLookup(
+        CatalogueListing listing,
+        Partition partition,
+        @Nullable CurrentLog leader) {
 
     private static final Lookup NOTHING = new Lookup(List.of());
 
     /**
-     * Returns the segments that hold an offset, beginning with those that a broker would read. If no epoch is given,
+     * Returns the segments that hold an offset, beginning with the one that a broker would read. If no epoch is given,
      * each segment is tried with the epoch that it has at that offset.
      */
-    Lookup ofOffset(long offset, @Nullable Integer epoch) {
+    public Lookup ofOffset(long offset, @Nullable Integer epoch) {
         if (offset < 0 || (epoch != null && epoch < 0)) {
             throw new IllegalArgumentException("an offset or a leader epoch cannot be negative");
         }
@@ -50,12 +57,19 @@ record OffsetLookup(CatalogueListing listing, Partition partition) {
         IndexEditor editor = new IndexEditor();
         holding.forEach(editor::put);
         PartitionIndex index = editor.index(summary);
+        // A caller who names the epoch knows more than the catalogue, but not more than the leader.
+        CurrentLog log = epoch != null && leader == null ? (anyEpoch, anyOffset) -> Optional.empty() : log();
         return new Lookup(holding.stream()
                 .sorted(Comparator.comparingInt((SegmentRecord segment) -> epochFrom(segment, offset))
                         .reversed())
-                .map(segment -> evaluate(segment, index, offset, epoch == null ? epochFrom(segment, offset) : epoch))
+                .map(segment ->
+                        evaluate(segment, index, log, offset, epoch == null ? epochFrom(segment, offset) : epoch))
                 .sorted(Comparator.comparing(Candidate::answer).reversed())
                 .toList());
+    }
+
+    private CurrentLog log() {
+        return leader == null ? new InferredLog(listing, Values.key(partition)) : leader;
     }
 
     /** As in a broker, a lookup finds no segment in a deleted partition. */
@@ -63,12 +77,15 @@ record OffsetLookup(CatalogueListing listing, Partition partition) {
         return summary.deletion() == PartitionDeletion.DELETE_PARTITION_FINISHED;
     }
 
-    private Candidate evaluate(SegmentRecord segment, PartitionIndex index, long offset, int epoch) {
+    private Candidate evaluate(SegmentRecord segment, PartitionIndex index, CurrentLog log, long offset, int epoch) {
         if (index.lookup(epoch, offset, Function.identity())
                 .map(SegmentRecord::segmentId)
                 .equals(Optional.of(segment.segmentId()))) {
+            Optional<String> absent = log.whyAbsent(epoch, offset);
             return candidate(
-                    segment, true, "selected: the latest upload that contains offset " + offset + " in epoch " + epoch);
+                    segment,
+                    absent.isEmpty(),
+                    absent.orElse("selected: the latest upload that contains offset " + offset + " in epoch " + epoch));
         }
         LeaderEpochs epochs = segment.leaderEpochs();
         int position = epochs.position(epoch);
@@ -89,52 +106,42 @@ record OffsetLookup(CatalogueListing listing, Partition partition) {
     }
 
     /**
-     * Searches as Kafka's RemoteLogManager does: for the first finished segment, by leader epoch and start offset, that has
-     * a record with this timestamp or a later one, and ends at or after the given offset. Kafka passes over the segments that
-     * an unclean election has abandoned. Only the leader knows them for sure, so we infer them from the other segments, and
-     * list those that we have passed over.
+     * Searches as Kafka's RemoteLogManager does: for the first finished segment that has a record with this timestamp or a
+     * later one, ends at or after the given offset, and is in the log up to its last record. The result also has the segments
+     * that the search has passed over.
      */
-    Lookup ofTimestamp(Instant time, long offset) {
+    public Lookup ofTimestamp(Instant time, long offset) {
         PartitionKey key = Values.key(partition);
         PartitionSummary summary = listing.summary(key);
-        if (isDeleted(summary)) {
+        if (isDeleted(summary) || DeletionMark.isOn(summary)) {
             return NOTHING;
         }
-        List<SegmentRecord> matching = new ArrayList<>();
-        NavigableMap<Integer, Long> epochStarts = new TreeMap<>();
-        for (SegmentRecord segment : listing.segments(key, Kept.LIVE)) {
-            segment.leaderEpochs().toMap().forEach((epoch, start) -> epochStarts.merge(epoch, start, Math::min));
-            if (DeletionMark.applyTo(segment, summary).finished()
-                    && segment.maxTimestampMs() >= Conditions.millis(time)
-                    && segment.endOffset() >= offset) {
-                matching.add(segment);
-            }
-        }
-        matching.sort(Comparator.comparingInt((SegmentRecord segment) -> epochFrom(segment, offset))
-                .thenComparing(SegmentRecord::startOffset)
-                .thenComparing(SegmentRecord::finishedVersion, Comparator.reverseOrder()));
+        long any = Long.MAX_VALUE;
+        SegmentCriteria finished =
+                new SegmentCriteria(Set.of(SegmentState.COPY_SEGMENT_FINISHED), Long.MIN_VALUE, any, any, offset);
+        Iterable<SegmentRecord> byStartOffset = new PartitionScan(listing, () -> {})
+                .search(List.of(key), Kept.LIVE, new SegmentSearch(finished, Conditions.millis(time), null))
+                .next();
 
         List<Candidate> candidates = new ArrayList<>();
-        for (SegmentRecord segment : matching) {
-            Optional<String> abandoned = whyAbandoned(segment, epochStarts);
-            if (abandoned.isEmpty()) {
-                String why = "selected: the first segment of epoch " + epochFrom(segment, offset)
-                        + " with a record dated " + time + " or later";
-                candidates.add(0, candidate(segment, true, why));
+        SegmentRecord first = null;
+        for (SegmentRecord segment : byStartOffset) {
+            if (first != null && segment.startOffset() > first.startOffset()) {
                 break;
             }
-            candidates.add(candidate(segment, false, abandoned.get()));
+            Optional<String> absent = log().whyAbsent(epochFrom(segment, segment.endOffset()), segment.endOffset());
+            if (absent.isPresent()) {
+                candidates.add(candidate(segment, false, absent.get()));
+            } else if (first == null || segment.finishedVersion() > first.finishedVersion()) {
+                first = segment;
+            }
+        }
+        if (first != null) {
+            String why = "selected: the first segment of epoch " + epochFrom(first, offset) + " with a record dated "
+                    + time + " or later";
+            candidates.add(0, candidate(first, true, why));
         }
         return new Lookup(candidates);
-    }
-
-    /** After a clean election, a later epoch begins only after the last offset that an earlier leader has uploaded. */
-    private static Optional<String> whyAbandoned(SegmentRecord segment, NavigableMap<Integer, Long> epochStarts) {
-        return epochStarts.tailMap(segment.leaderEpochs().lastEpoch(), false).entrySet().stream()
-                .filter(later -> later.getValue() <= segment.endOffset())
-                .findFirst()
-                .map(later -> "probably abandoned by an unclean election, because epoch " + later.getKey()
-                        + " began at offset " + later.getValue() + " or earlier");
     }
 
     /** Returns the epoch of the segment's first record at or after the given offset. */

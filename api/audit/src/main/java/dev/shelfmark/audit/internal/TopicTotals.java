@@ -53,9 +53,9 @@ final class TopicTotals {
     }
 
     private void addRows(List<ListedPartition> some, BiConsumer<Partition, SegmentRecord> counted) {
-        rows.segments(some, conditions.includesDeleted()).forEachRemaining(found -> {
+        rows.segments(some, conditions).forEachRemaining(found -> {
             Partition partition = Values.partition(found.partition());
-            found.segments().filter(conditions::selects).forEach(record -> {
+            found.segments().forEach(record -> {
                 add(found.partition(), SegmentSum.of(record, newSinceMs));
                 counted.accept(partition, record);
             });

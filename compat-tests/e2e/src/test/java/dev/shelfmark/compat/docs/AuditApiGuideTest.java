@@ -122,7 +122,7 @@ final class AuditApiGuideTest {
     }
 
     @Test
-    void theFeedContinuesAfterItIsKilledAndWarnsOfARollback() throws IOException {
+    void theFeedContinuesAfterARestartAndEndsAtARollback() throws IOException {
         SkippedBackEnds.abortIfNamed("postgres");
         try (LocalPostgres server = LocalPostgres.startTemporary()) {
             server.createRole("feed", "feed");
@@ -152,7 +152,9 @@ final class AuditApiGuideTest {
                             .until(() -> server.query(
                                             "kafka", "select count(*) || ' ' || count(distinct changes) from changes")
                                     .equals(expected));
-                    assertThat(project.resolve("feed.log")).content().contains("the catalogue has only a copy");
+                    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !feed.isAlive());
+                    assertThat(feed.exitValue()).isOne();
+                    assertThat(project.resolve("feed.log")).content().contains("may be out of date");
                 } finally {
                     feed.destroyForcibly();
                 }

@@ -42,7 +42,8 @@ final class PublishedApiTest {
             "dev/shelfmark/store/cluster", CatalogueStore.class);
 
     /** The changes that versions.md allows and the changelog describes, as this test prints them. */
-    private static final Set<String> ANNOUNCED = Set.of();
+    private static final Set<String> ANNOUNCED =
+            Set.of("dev.shelfmark.audit.Catalogue.allowingOutdated: METHOD_ADDED_TO_INTERFACE");
 
     @TempDir
     static Path directory;

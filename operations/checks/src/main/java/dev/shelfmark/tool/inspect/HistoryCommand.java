@@ -53,7 +53,7 @@ public final class HistoryCommand extends InspectCommand {
             Column.titled("versionText", "VERSION", row -> versionText(row.change.version()), Form.ZERO_PADDED),
             Column.of("recordedAt", row -> row.change.recordedAt(), Form.TIME),
             Column.of("changedAt", row -> row.change.changedAt().orElse(null), Form.TIME, Form.WIDE),
-            Column.of("brokerId", row -> broker(row.change.brokerId())),
+            Column.of("brokerId", row -> row.change.brokerId()),
             Column.of("segmentId", row -> row.change.segmentId().orElse(null)),
             Column.titled(
                     "startOffset",
@@ -118,7 +118,7 @@ public final class HistoryCommand extends InspectCommand {
             Map<Uuid, TopicInfo> topics = cluster == null ? Map.of() : cluster.topics();
             catalogue(reader)
                     .history(changes(reader))
-                    .filter(change -> broker == null || broker.equals(String.valueOf(broker(change.brokerId()))))
+                    .filter(change -> broker == null || broker.equals(author(change)))
                     .forEach(change -> rows.add(new Row(
                             change,
                             topics.get(Uuid.fromString(change.partition().topicId())))));
@@ -141,10 +141,8 @@ public final class HistoryCommand extends InspectCommand {
         return until == null ? changes : changes.until(until);
     }
 
-    private static @Nullable Object broker(int id) {
-        if (Actor.isRepair(id)) {
-            return "repair";
-        }
-        return id < 0 ? null : id;
+    /** Returns who made a change, in the terms of {@code --broker}. */
+    private static String author(Change change) {
+        return Actor.isRepair(change.brokerId()) ? "repair" : Integer.toString(change.brokerId());
     }
 }

@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.inspect;
 
-import dev.shelfmark.audit.Catalogue;
 import dev.shelfmark.audit.Lookup;
 import dev.shelfmark.audit.Lookup.Candidate;
 import dev.shelfmark.audit.Partition;
@@ -36,10 +35,10 @@ import picocli.CommandLine.Spec;
             "Lists segments with their ids, offsets and leader epochs. With --layout it also shows the keys of"
                     + " their objects.",
             "With --offset or --timestamp, it shows which segment a broker would read and why the"
-                    + " other candidates do not qualify. In that case, the exit code is 1 if no segment matches.",
-            "If no store is configured, the command reads __remote_log_metadata from the brokers, so"
-                    + " it also works on a cluster without Shelfmark.",
-            "With a store, it needs the auditor's privileges."
+                    + " other candidates do not qualify. If brokers are configured, the leader's log decides."
+                    + " The exit code is 1 if no tiered segment qualifies.",
+            "While __remote_log_metadata is the source of truth, the command reads that topic from the brokers, so"
+                    + " it also works on a cluster without Shelfmark. A store needs the auditor's privileges."
         },
         footer = {
             "",
@@ -100,9 +99,7 @@ public final class SegmentsCommand extends InspectCommand {
             paramLabel = "NAME",
             description = "Show the object keys that this storage plugin uses: aiven, or a layout provided by"
                     + " a jar in lib/.")
-    void setLayout(String name) {
-        layout = SegmentLayout.named(name);
-    }
+    private @Nullable String layoutName;
 
     @Option(
             names = "--prefix",
@@ -131,6 +128,7 @@ public final class SegmentsCommand extends InspectCommand {
     @Override
     protected void run(CatalogueReader reader) {
         validate();
+        layout = layoutName == null ? null : SegmentLayout.named(layoutName);
         if (layout != null && prefix == null) {
             prefix =
                     BucketOptions.inFile(command).map(BucketOptions::readPrefix).orElse(null);
@@ -166,33 +164,28 @@ public final class SegmentsCommand extends InspectCommand {
         catalogue(reader)
                 .segments(segments.filter(target(), reader, filter()))
                 .forEach(segment -> rows.add(row(segment, null)));
-        complete(reader, rows);
+        complete(reader, rows, false);
     }
 
     private void printLookup(CatalogueReader reader, Table<Row> rows) {
-        Catalogue catalogue = catalogue(reader);
+        List<Partition> partitions = catalogue(reader).partitions(reader.filter(filter()));
+        SegmentLookup.Question question = new SegmentLookup.Question(offset == null ? 0 : offset, epoch, timestamp);
+        SegmentLookup lookup = new SegmentLookup(question, filter(), partitions, brokers());
         boolean answered = false;
-        for (Partition partition : catalogue.partitions(reader.filter(filter()))) {
-            Lookup lookup = lookUp(catalogue, partition);
-            lookup.candidates().forEach(candidate -> rows.add(row(candidate.segment(), candidate)));
-            answered |= lookup.segment().isPresent();
+        for (Partition partition : partitions) {
+            context().requireRunning();
+            Lookup found = lookup.in(reader.listing(), partition);
+            found.candidates().forEach(candidate -> rows.add(row(candidate.segment(), candidate)));
+            answered |= found.segment().isPresent();
         }
-        complete(reader, rows);
+        complete(reader, rows, lookup.hasLogs());
         if (!answered && reader.unreadableRows() == 0) {
-            throw CommandException.refused("no segment matches. Run 'shelfmark explain' to see what is tiered");
+            throw lookup.noAnswer();
         }
     }
 
-    private Lookup lookUp(Catalogue catalogue, Partition partition) {
-        long from = offset == null ? 0 : offset;
-        if (timestamp != null) {
-            return catalogue.lookUpTime(partition, timestamp, from);
-        }
-        return epoch == null ? catalogue.lookUp(partition, from) : catalogue.lookUp(partition, from, epoch);
-    }
-
-    private void complete(CatalogueReader reader, Table<Row> rows) {
-        if (rows.rows() == 0) {
+    private void complete(CatalogueReader reader, Table<Row> rows, boolean isOnBrokers) {
+        if (rows.rows() == 0 && !isOnBrokers) {
             reader.explainEmptyResult(filter());
         }
         progress().end();

@@ -102,7 +102,7 @@ final class HistoryCommandTest {
                         line(1, "2026-05-03T09:15:30.000Z,7," + id(first) + ",0,99,,COPY_SEGMENT_STARTED"),
                         line(2, MOMENT + ",2," + id(first) + ",0,99,COPY_SEGMENT_STARTED,COPY_SEGMENT_FINISHED"),
                         line(3, "2026-05-03T09:15:30.000Z,7," + id(second) + ",100,199,,COPY_SEGMENT_STARTED"),
-                        line(4, ",," + id(first) + ",0,99,COPY_SEGMENT_FINISHED,DELETE_SEGMENT_STARTED"),
+                        line(4, ",-1," + id(first) + ",0,99,COPY_SEGMENT_FINISHED,DELETE_SEGMENT_STARTED"),
                         line(5, MOMENT + ",4,,,,,DELETE_PARTITION_MARKED"));
     }
 
@@ -165,6 +165,8 @@ final class HistoryCommandTest {
         assertThat(why("--broker 5"))
                 .containsExactly("\"retention, delete-records or an unclean election\"", "replaced upload");
         assertThat(why("--broker repair")).containsExactly("repair");
+        assertThat(shell.runConfigured("history --broker repair --output json").out())
+                .containsPattern("\"brokerId\" ?: ?" + Actor.REPAIR);
 
         shell.topic(orders.topicId(), "orders", 3_600_000);
         assertThat(why("--state delete_segment_finished --bootstrap-server b:1"))

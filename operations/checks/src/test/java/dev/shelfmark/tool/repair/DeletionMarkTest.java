@@ -37,7 +37,7 @@ class DeletionMarkTest extends TieredCluster {
                 .doesNotContain(SegmentState.COPY_SEGMENT_FINISHED.name());
         assertThat(shell.runConfigured("segments --topic orders --partition 7 --offset 150")
                         .err())
-                .contains("no segment matches");
+                .contains("no readable tiered segment has");
     }
 
     @Test

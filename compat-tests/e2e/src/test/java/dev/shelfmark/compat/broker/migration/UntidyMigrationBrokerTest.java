@@ -185,10 +185,19 @@ final class UntidyMigrationBrokerTest {
             String check = "check --only OUTSIDE_LOG --output csv";
             assertThat(shelfmark(check).exits(1).output())
                     .contains("OUTSIDE_LOG,", ",loss,", "unclean election", "before offset " + RECORDS);
+            String lookUp = "segments --topic elected --output csv --columns answer,why --offset ";
+            assertThat(shelfmark(lookUp + (RECORDS - 1)).exits(0).output()).contains("true,");
+            assertThat(shelfmark(lookUp + (RECORDS + 5)).exits(1).output())
+                    .contains("abandoned by an unclean election", "the log ends before offset " + RECORDS);
 
             for (int i = 0; i < 3; i++) {
                 write(topic);
             }
+            assertThat(shelfmark(lookUp + (RECORDS + 5)).exits(0).output())
+                    .containsOnlyOnce("true,")
+                    .contains("abandoned by an unclean election");
+            assertThat(shelfmark(lookUp + (4 * RECORDS - 1)).output())
+                    .containsAnyOf("true,", "only on the brokers' disks");
             assertThat(shelfmark(check).exits(1).output())
                     .containsPattern("OUTSIDE_LOG,.*,warning,.*repair --retire elected");
             assertThat(shelfmark("explain elected").output()).contains("abandoned");

@@ -39,13 +39,26 @@ public final class LeadersLog {
         while (!log.slices().isEmpty() && !epochEnds.containsKey(log.epochs().lastKey())) {
             int epoch = log.epochs().lastKey();
             long tieredEnd = log.slices().get(log.slices().size() - 1).offsets().end();
-            long end = endOf(epoch, tieredEnd);
-            // For an epoch that its log lacks, Kafka returns the end of the one before.
-            boolean isInLog = epoch == 0 || endOf(epoch - 1, tieredEnd) < end || isLate();
-            epochEnds.put(epoch, isInLog ? end : 0);
+            epochEnds.put(epoch, endInLog(epoch, tieredEnd));
             log = new ReconstructedLog(rows, logStart, epochEnds);
         }
         return log;
+    }
+
+    /**
+     * Whether the record at an offset of the leader's log has this epoch.
+     *
+     * @throws CommandException if the leader does not answer
+     */
+    public boolean has(int epoch, long offset) {
+        return endInLog(epoch, offset + 1) > offset;
+    }
+
+    /** Like {@link #endOf}, but returns 0 if the log has no record of the epoch below the limit. */
+    private long endInLog(int epoch, long limit) {
+        long end = endOf(epoch, limit);
+        // For an epoch that its log lacks, Kafka returns the end of the one before.
+        return epoch == 0 || endOf(epoch - 1, limit) < end || isLate() ? end : 0;
     }
 
     /** A late replica lacks the epochs of its oldest records, which are part of the log all the same. */

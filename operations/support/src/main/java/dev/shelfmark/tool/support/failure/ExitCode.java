@@ -33,7 +33,7 @@ public enum ExitCode {
         if (failure instanceof AuditException ofApi) {
             return switch (ofApi.kind()) {
                 case SETTINGS -> USAGE;
-                case UNKNOWN_CLUSTER -> REFUSED;
+                case UNKNOWN_CLUSTER, OUTDATED -> REFUSED;
                 case UNAVAILABLE, ACCESS_DENIED, SCHEMA, UNREADABLE, HISTORY_GAP -> STORE;
             };
         }
