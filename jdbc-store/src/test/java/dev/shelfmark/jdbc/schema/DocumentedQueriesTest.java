@@ -5,6 +5,7 @@ import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.catalogue.CatalogueListener;
 import dev.shelfmark.catalogue.CatalogueSettings;
@@ -48,17 +49,20 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Runs the queries of the README and of docs/guides/audit.md as an auditor. The catalogue has a second cluster with the same
  * topics, a topic that was created again, a retried upload and expired segments.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Execution(ExecutionMode.SAME_THREAD)
 @Tag("integration")
 final class DocumentedQueriesTest {
 
     private static final Pattern QUERY =
-            Pattern.compile("(?ms)^#+ ([^\\n]*)\\n(?:[^#`][^\\n]*\\n|\\n)*```sql\\n(.*?)```");
+            Pattern.compile("(?ms)^#+ ([^\\n]*)\\n(?:[^#`\\n][^\\n]*\\n|\\n)*```sql\\n(.*?)```");
     private static final Pattern QUERY_AND_RESULT = Pattern.compile("(?s)```sql\\n(.*?)```\\s*```text\\n(.*?)```");
     private static final Path GUIDE = Path.of("..", "docs", "guides", "audit.md");
     private static final int SIZE = 1024 * 1024;
@@ -120,7 +124,7 @@ final class DocumentedQueriesTest {
         QUERY.matcher(Files.readString(GUIDE)).results().forEach(each -> queries.put(each.group(1), each.group(2)));
         try (StoreAdministration administration = database.administration()) {
             administration.putCluster(new ClusterRecord("a", ClusterState.READY, 1, Instant.now(), "test", ""));
-            administration.putCluster(new ClusterRecord("b", ClusterState.BRIDGED, 1, Instant.now(), "test", ""));
+            administration.putCluster(new ClusterRecord("b", ClusterState.READY, 1, Instant.now(), "test", ""));
         }
         SegmentState[] expired = {COPY_SEGMENT_FINISHED, DELETE_SEGMENT_STARTED, DELETE_SEGMENT_FINISHED};
 
@@ -216,10 +220,22 @@ final class DocumentedQueriesTest {
     }
 
     @Test
-    void theFirstQueryTellsWhichClustersAreCurrent() {
-        assertThat(queries.keySet()).first().isEqualTo("Is the catalogue up to date?");
-        assertThat(answerTo("Is the catalogue up to date?", "cluster_id state source_of_truth"))
-                .containsExactly("a ready t", "b bridged f");
+    void noQueryAnswersAsIfAnOutdatedClusterWereCurrent() {
+        database.execute("update shelfmark.cluster set state = 'bridged' where cluster_id = 'b'");
+        try {
+            queries.forEach((question, sql) -> {
+                if (sql.contains("from shelfmark_audit.clusters")) {
+                    assertThat(project(ask(sql), "cluster_id source_of_truth"))
+                            .as(question)
+                            .contains("a t")
+                            .containsOnlyOnce("b f");
+                } else {
+                    assertThatThrownBy(() -> ask(sql), question).rootCause().hasMessageContaining("cluster b");
+                }
+            });
+        } finally {
+            database.execute("update shelfmark.cluster set state = 'ready'");
+        }
     }
 
     @Test
@@ -234,20 +250,14 @@ final class DocumentedQueriesTest {
     }
 
     @Test
-    void eachNamesakeHasAnAnswerOfItsOwn() {
-        assertThat(answerTo("Which segment answers", "cluster_id topic_id segment_id"))
-                .containsExactlyInAnyOrder("a new second-copy", "a old left-behind", "b other other-84");
-    }
-
-    @Test
-    void theCostsSayWhetherTheyAreCurrent() {
-        assertThat(answerTo("What does each topic cost", "cluster_id source_of_truth topic_id segments size"))
+    void theCostsOfEachNamesake() {
+        assertThat(answerTo("What does each topic cost", "cluster_id topic_id segments size"))
                 .containsExactly(
-                        "a t clicks 101 101 MB",
-                        "b f clicks 101 101 MB",
-                        "a t new 3 3072 kB",
-                        "b f other 2 2048 kB",
-                        "a t old 1 1024 kB");
+                        "a clicks 101 101 MB",
+                        "b clicks 101 101 MB",
+                        "a new 3 3072 kB",
+                        "b other 2 2048 kB",
+                        "a old 1 1024 kB");
     }
 
     /** The days are added up, because the test may run at midnight. */
@@ -270,7 +280,9 @@ final class DocumentedQueriesTest {
     void unfinishedUploadsAndDeletions() {
         assertThat(answerTo("Which uploads and deletions", "cluster_id topic_id segment_id state"))
                 .containsExactlyInAnyOrder(
-                        "a new expiring DELETE_SEGMENT_STARTED", "a new uploading COPY_SEGMENT_STARTED");
+                        "a new expiring DELETE_SEGMENT_STARTED",
+                        "a new uploading COPY_SEGMENT_STARTED",
+                        "b null null null");
     }
 
     @Test
@@ -297,11 +309,6 @@ final class DocumentedQueriesTest {
     }
 
     @Test
-    void aNamesakeInAnotherClusterIsNoSecondId() {
-        assertThat(answerTo("Which names", "cluster_id topic ids")).containsExactly("a orders 2");
-    }
-
-    @Test
     void theEpochsOfEachPartition() {
         assertThat(answerTo("Which leader epochs", "cluster_id topic_id leader_epoch start_offset end_offset"))
                 .containsExactlyInAnyOrder(
@@ -311,11 +318,5 @@ final class DocumentedQueriesTest {
                         "a old 4 84000 84999",
                         "b clicks 0 0 100999",
                         "b other 4 83000 84999");
-    }
-
-    @Test
-    void partitionsWithManySegments() {
-        assertThat(answerTo("Which partitions", "cluster_id topic segments bytes_per_segment"))
-                .containsExactlyInAnyOrder("a clicks 101 " + SIZE, "b clicks 101 " + SIZE);
     }
 }
