@@ -8,7 +8,7 @@
   -->
   <module name="SuppressionSingleFilter">
     <property name="checks" value="MissingJavadocMethod"/>
-    <property name="files" value="api.(catalogue|plugin).src|shelfmark.(retry|errors|text|audit.internal|audit.status).|compat-tests.(?!tck.src.main.java.dev.shelfmark.compat.harness)[\w-]+.src"/>
+    <property name="files" value="api.(catalogue|plugin).src|shelfmark.(retry|threads|errors|text|audit.internal|audit.status).|compat-tests.(?!tck.src.main.java.dev.shelfmark.compat.harness)[\w-]+.src"/>
   </module>
   <module name="SuppressionSingleFilter">
     <property name="checks" value="MissingJavadocMethod"/>

@@ -163,6 +163,8 @@
                   <!-- Streams of events: DynamoDB and STS have none. -->
                   <exclude>software.amazon.awssdk:eventstream</exclude>
                   <exclude>software.amazon.awssdk:http-auth-aws-eventstream</exclude>
+                  <!-- For text files, of which this store reads none. -->
+                  <exclude>commons-io:*</exclude>
                   <!-- The broker has it, and must share it. -->
                   <exclude>org.slf4j:*</exclude>
                   <!-- Annotations, of no use at run time. -->
@@ -170,10 +172,6 @@
                 </excludes>
               </artifactSet>
               <relocations>
-                <relocation>
-                  <pattern>org.apache.commons.io</pattern>
-                  <shadedPattern>dev.shelfmark.shaded.org.apache.commons.io</shadedPattern>
-                </relocation>
                 <relocation>
                   <pattern>com.github.benmanes.caffeine</pattern>
                   <shadedPattern>dev.shelfmark.shaded.com.github.benmanes.caffeine</shadedPattern>

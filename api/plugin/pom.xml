@@ -35,6 +35,13 @@
     </dependency>
 
     <dependency>
+      <groupId>dev.shelfmark</groupId>
+      <artifactId>shelfmark-catalogue</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
       <scope>test</scope>

@@ -55,7 +55,7 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-javadoc-plugin</artifactId>
           <configuration>
-            <excludePackageNames>dev.shelfmark.errors:dev.shelfmark.retry:dev.shelfmark.text</excludePackageNames>
+            <excludePackageNames>dev.shelfmark.errors:dev.shelfmark.retry:dev.shelfmark.text:dev.shelfmark.threads</excludePackageNames>
           </configuration>
         </plugin>
       </plugins>

@@ -21,6 +21,10 @@
       <artifactId>shelfmark-dynamodb-store</artifactId>
       <exclusions>
         <exclusion>
+          <groupId>commons-io</groupId>
+          <artifactId>commons-io</artifactId>
+        </exclusion>
+        <exclusion>
           <groupId>org.jspecify</groupId>
           <artifactId>jspecify</artifactId>
         </exclusion>

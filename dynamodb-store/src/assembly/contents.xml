@@ -11,6 +11,8 @@
         <!-- Streams of events: DynamoDB and STS have none. -->
         <exclude>software.amazon.awssdk:eventstream</exclude>
         <exclude>software.amazon.awssdk:http-auth-aws-eventstream</exclude>
+        <!-- For text files, of which this store reads none. -->
+        <exclude>commons-io:*</exclude>
         <!-- The broker has it, and must share it. -->
         <exclude>org.slf4j:*</exclude>
         <!-- Annotations, of no use at run time. -->

@@ -13,13 +13,6 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
-import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.admin.StoreAdministration;
-import dev.shelfmark.store.cluster.BrokerHeartbeat;
-import dev.shelfmark.store.cluster.BrokerRecord;
-import dev.shelfmark.store.cluster.BrokerRegistration;
-import dev.shelfmark.store.cluster.ClusterRecord;
-import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import java.time.Clock;
 import java.time.Duration;
@@ -27,7 +20,6 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
@@ -36,7 +28,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** The reference store, which records its requests and fails on demand. */
-class WatchedStore implements CatalogueStore {
+class WatchedStore extends ForwardingStore {
 
     /** What happens to a commit. */
     enum Fate {
@@ -131,21 +123,16 @@ class WatchedStore implements CatalogueStore {
                 : summary;
     }
 
-    void ensureUp() {
+    @Override
+    protected void ensureUp() {
         if (down) {
             throw new StoreException.Unavailable("down", null);
         }
     }
 
     @Override
-    public void verify() {
-        ensureUp();
-    }
-
-    @Override
-    public Optional<ClusterRecord> cluster(String clusterId) {
-        ensureUp();
-        return reference.cluster(clusterId);
+    protected CatalogueStore target() {
+        return reference;
     }
 
     @Override
@@ -188,70 +175,5 @@ class WatchedStore implements CatalogueStore {
         }
         afterCommit.run();
         return result;
-    }
-
-    @Override
-    public int maxSegmentsPerCommit() {
-        return reference.maxSegmentsPerCommit();
-    }
-
-    @Override
-    public int purgeDeleted(String clusterId, int limit) {
-        return reference.purgeDeleted(clusterId, limit);
-    }
-
-    @Override
-    public int purgeHistory(int limit) {
-        return reference.purgeHistory(limit);
-    }
-
-    @Override
-    public void heartbeat(BrokerHeartbeat beat) {
-        ensureUp();
-        reference.heartbeat(beat);
-    }
-
-    @Override
-    public Optional<CoordinationState> coordination(String clusterId) {
-        ensureUp();
-        return reference.coordination(clusterId);
-    }
-
-    @Override
-    public void initCatalogueId(String clusterId, String catalogueId) {
-        ensureUp();
-        reference.initCatalogueId(clusterId, catalogueId);
-    }
-
-    @Override
-    public void putBrokerRecord(String clusterId, BrokerRecord brokerRecord) {
-        ensureUp();
-        reference.putBrokerRecord(clusterId, brokerRecord);
-    }
-
-    @Override
-    public void putRegistration(String clusterId, int brokerId, BrokerRegistration registration) {
-        ensureUp();
-        reference.putRegistration(clusterId, brokerId, registration);
-    }
-
-    @Override
-    public CatalogueListing listing() {
-        return reference.listing();
-    }
-
-    @Override
-    public StoreAdministration administration() {
-        return reference.administration();
-    }
-
-    @Override
-    public String address() {
-        return reference.address();
-    }
-
-    @Override
-    public void close() {
-        reference.close();
     }
 }

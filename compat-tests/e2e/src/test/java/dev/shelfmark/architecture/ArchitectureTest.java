@@ -237,6 +237,7 @@ final class ArchitectureTest {
                         "dev.shelfmark.errors..",
                         "dev.shelfmark.retry..",
                         "dev.shelfmark.text..",
+                        "dev.shelfmark.threads..",
                         "dev.shelfmark.jdbc..",
                         "dev.shelfmark.dynamodb..")
                 .should()

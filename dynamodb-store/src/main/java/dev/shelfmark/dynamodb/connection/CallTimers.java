@@ -1,5 +1,6 @@
 package dev.shelfmark.dynamodb.connection;
 
+import dev.shelfmark.threads.DaemonThreads;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledFuture;
@@ -23,11 +24,7 @@ final class CallTimers extends ScheduledThreadPoolExecutor {
     private final Set<Thread> interrupted = ConcurrentHashMap.newKeySet();
 
     CallTimers() {
-        super(THREADS, task -> {
-            Thread thread = new Thread(task, "shelfmark-dynamodb-timer");
-            thread.setDaemon(true);
-            return thread;
-        });
+        super(THREADS, new DaemonThreads("shelfmark-dynamodb-timer"));
         setRemoveOnCancelPolicy(true);
     }
 

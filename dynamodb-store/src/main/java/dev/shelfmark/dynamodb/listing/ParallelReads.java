@@ -2,6 +2,7 @@ package dev.shelfmark.dynamodb.listing;
 
 import dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig;
 import dev.shelfmark.store.StoreException;
+import dev.shelfmark.threads.DaemonThreads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -27,14 +28,13 @@ public final class ParallelReads {
     public ParallelReads(DynamoDbStoreConfig config) {
         int threads = Math.max(1, Math.min(MAX_THREADS, config.maxConnections() / 2));
         pool = new ThreadPoolExecutor(
-                threads, threads, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), ParallelReads::newThread);
+                threads,
+                threads,
+                1,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                new DaemonThreads("shelfmark-parallel-read"));
         pool.allowCoreThreadTimeOut(true);
-    }
-
-    private static Thread newThread(Runnable work) {
-        Thread thread = new Thread(work, "shelfmark-parallel-read");
-        thread.setDaemon(true);
-        return thread;
     }
 
     /**

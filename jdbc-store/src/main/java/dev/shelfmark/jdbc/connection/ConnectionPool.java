@@ -8,15 +8,14 @@ import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
+import dev.shelfmark.threads.DaemonThreads;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.slf4j.Logger;
@@ -75,7 +74,7 @@ final class ConnectionPool implements AutoCloseable {
     private void configure(HikariConfig hikari, String name) {
         hikari.setPoolName(name);
         hikari.setDataSource(new Connections());
-        hikari.setThreadFactory(threads());
+        hikari.setThreadFactory(new DaemonThreads("shelfmark-jdbc-pool"));
         hikari.setInitializationFailTimeout(-1);
         hikari.setMinimumIdle(0);
         hikari.setMaximumPoolSize(config.poolMaxSize());
@@ -233,15 +232,5 @@ final class ConnectionPool implements AutoCloseable {
     @Override
     public void close() {
         pool.close();
-    }
-
-    private static ThreadFactory threads() {
-        AtomicInteger number = new AtomicInteger();
-        return task -> {
-            Thread thread = new Thread(task, "shelfmark-jdbc-pool-" + number.incrementAndGet());
-            thread.setDaemon(true);
-            thread.setContextClassLoader(ConnectionPool.class.getClassLoader());
-            return thread;
-        };
     }
 }

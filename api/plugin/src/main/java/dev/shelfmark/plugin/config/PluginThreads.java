@@ -1,30 +1,26 @@
 package dev.shelfmark.plugin.config;
 
+import dev.shelfmark.threads.DaemonThreads;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
-/**
- * Creates the plugin's threads as named daemon threads. They need the plugin's class loader as their context class
- * loader, because Kafka sets it only for the duration of its own calls.
- */
-public final class PluginThreads implements ThreadFactory {
+/** Creates the plugin's executors, whose threads are named after the broker and their purpose. */
+public final class PluginThreads {
 
-    private final String prefix;
-    private final AtomicInteger created = new AtomicInteger();
+    private final ThreadFactory factory;
 
     public PluginThreads(int brokerId, String purpose) {
-        this.prefix = "shelfmark-" + brokerId + "-" + purpose + "-";
+        this.factory = new DaemonThreads("shelfmark-" + brokerId + "-" + purpose);
     }
 
     /** Returns a bounded pool, whose threads exit after a minute without work. */
     public ThreadPoolExecutor pool(int threads, int maxQueued) {
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                threads, threads, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(maxQueued), this);
+                threads, threads, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(maxQueued), factory);
         pool.allowCoreThreadTimeOut(true);
         return pool;
     }
@@ -32,17 +28,13 @@ public final class PluginThreads implements ThreadFactory {
     /** Returns a single-threaded executor for tasks and timers. After a shutdown it discards new and delayed tasks. */
     public ScheduledExecutorService scheduler() {
         ScheduledThreadPoolExecutor thread =
-                new ScheduledThreadPoolExecutor(1, this, new ThreadPoolExecutor.DiscardPolicy());
+                new ScheduledThreadPoolExecutor(1, factory, new ThreadPoolExecutor.DiscardPolicy());
         thread.setRemoveOnCancelPolicy(true);
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         return thread;
     }
 
-    @Override
     public Thread newThread(Runnable task) {
-        Thread thread = new Thread(task, prefix + created.incrementAndGet());
-        thread.setDaemon(true);
-        thread.setContextClassLoader(PluginThreads.class.getClassLoader());
-        return thread;
+        return factory.newThread(task);
     }
 }

@@ -1,5 +1,6 @@
 package dev.shelfmark.plugin.bridge;
 
+import dev.shelfmark.catalogue.ForwardingStore;
 import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
@@ -11,13 +12,8 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreProvider;
-import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
-import dev.shelfmark.store.cluster.BrokerRecord;
-import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.ClusterRecord;
-import dev.shelfmark.store.cluster.CoordinationState;
 import dev.shelfmark.store.cluster.Safeguard;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import dev.shelfmark.store.memory.InMemoryCatalogueStore.Database;
@@ -89,17 +85,25 @@ public final class SwitchableProvider implements StoreProvider {
         return new Store(server, store);
     }
 
-    private record Store(Server server, CatalogueStore store) implements CatalogueStore {
+    private static final class Store extends ForwardingStore {
+        private final Server server;
+        private final CatalogueStore store;
 
-        private void ensureUp() {
-            if (server.down) {
-                throw new StoreException.Unavailable("switched off", null);
-            }
+        Store(Server server, CatalogueStore store) {
+            this.server = server;
+            this.store = store;
         }
 
         @Override
-        public void verify() {
-            ensureUp();
+        protected CatalogueStore target() {
+            return store;
+        }
+
+        @Override
+        protected void ensureUp() {
+            if (server.down) {
+                throw new StoreException.Unavailable("switched off", null);
+            }
         }
 
         @Override
@@ -136,21 +140,10 @@ public final class SwitchableProvider implements StoreProvider {
         }
 
         @Override
-        public int maxSegmentsPerCommit() {
-            return store.maxSegmentsPerCommit();
-        }
-
-        @Override
         public int purgeDeleted(String clusterId, int limit) {
             server.beforePurge.run();
             ensureUp();
             return store.purgeDeleted(clusterId, limit);
-        }
-
-        @Override
-        public int purgeHistory(int limit) {
-            ensureUp();
-            return store.purgeHistory(limit);
         }
 
         @Override
@@ -161,47 +154,8 @@ public final class SwitchableProvider implements StoreProvider {
         }
 
         @Override
-        public Optional<CoordinationState> coordination(String clusterId) {
-            ensureUp();
-            return store.coordination(clusterId);
-        }
-
-        @Override
-        public void initCatalogueId(String clusterId, String catalogueId) {
-            ensureUp();
-            store.initCatalogueId(clusterId, catalogueId);
-        }
-
-        @Override
-        public void putBrokerRecord(String clusterId, BrokerRecord brokerRecord) {
-            ensureUp();
-            store.putBrokerRecord(clusterId, brokerRecord);
-        }
-
-        @Override
-        public void putRegistration(String clusterId, int brokerId, BrokerRegistration registration) {
-            ensureUp();
-            store.putRegistration(clusterId, brokerId, registration);
-        }
-
-        @Override
-        public CatalogueListing listing() {
-            return store.listing();
-        }
-
-        @Override
-        public StoreAdministration administration() {
-            return store.administration();
-        }
-
-        @Override
         public Duration clockOffset() {
             return server.clockOffset;
-        }
-
-        @Override
-        public String address() {
-            return store.address();
         }
 
         @Override

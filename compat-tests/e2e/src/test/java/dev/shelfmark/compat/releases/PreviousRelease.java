@@ -3,6 +3,7 @@ package dev.shelfmark.compat.releases;
 import dev.shelfmark.compat.broker.Checkout;
 import dev.shelfmark.compat.broker.FileTrees;
 import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
+import dev.shelfmark.compat.plugin.BrokerClasses;
 import dev.shelfmark.servers.ChildProcess;
 import java.io.IOException;
 import java.net.URL;
@@ -33,7 +34,7 @@ final class PreviousRelease {
         for (String name : FileTrees.names(directory)) {
             jars.add(directory.resolve(name).toUri().toURL());
         }
-        return new URLClassLoader(jars.toArray(URL[]::new), new BrokersClasses());
+        return new URLClassLoader(jars.toArray(URL[]::new), new BrokerClasses());
     }
 
     /** Returns the directory of the release's jars for a store. */
@@ -99,22 +100,6 @@ final class PreviousRelease {
                 new ChildProcess(command[0], new ProcessBuilder(command).directory(SOURCES.toFile()), log);
         if (process.awaitExit(BUILD_LIMIT) != 0) {
             throw new IllegalStateException("cannot build release " + VERSION + ": " + ifItFails + "; see " + log);
-        }
-    }
-
-    /** Has Java, Kafka and the logger, as a broker does. */
-    private static final class BrokersClasses extends ClassLoader {
-
-        BrokersClasses() {
-            super(ClassLoader.getPlatformClassLoader());
-        }
-
-        @Override
-        protected Class<?> findClass(String name) throws ClassNotFoundException {
-            if (name.startsWith("org.apache.kafka.") || name.startsWith("org.slf4j.")) {
-                return PreviousRelease.class.getClassLoader().loadClass(name);
-            }
-            throw new ClassNotFoundException(name);
         }
     }
 }

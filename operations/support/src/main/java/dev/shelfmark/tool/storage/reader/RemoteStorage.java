@@ -5,6 +5,7 @@ import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.admin.ListedPartition;
+import dev.shelfmark.threads.DaemonThreads;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.io.InputStream;
@@ -63,12 +64,7 @@ public final class RemoteStorage implements AutoCloseable {
         this.plugin = plugin;
         this.timeout = timeout;
         this.bytesPerSecond = RateLimiter.create(bytesPerSecond);
-        this.calls = Executors.newCachedThreadPool(call -> {
-            Thread thread = new Thread(call, "shelfmark-storage");
-            thread.setDaemon(true);
-            thread.setContextClassLoader(plugin.classLoader());
-            return thread;
-        });
+        this.calls = Executors.newCachedThreadPool(new DaemonThreads("shelfmark-storage", plugin.classLoader()));
     }
 
     /** Builds the metadata that a broker would pass to the plugin for a segment. */

@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.support.console;
 
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.threads.DaemonThreads;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Reader;
@@ -23,9 +24,9 @@ public final class Keyboard {
     public Optional<String> readLine(Duration limit, BooleanSupplier stopped) {
         CompletableFuture<Optional<String>> line = new CompletableFuture<>();
         // Use a daemon thread, because a read from a terminal cannot be interrupted.
-        Thread reader = new Thread(() -> line.complete(read()), "shelfmark-keyboard");
-        reader.setDaemon(true);
-        reader.start();
+        new DaemonThreads("shelfmark-keyboard")
+                .newThread(() -> line.complete(read()))
+                .start();
         Deadline.in(limit).await(() -> line.isDone() || stopped.getAsBoolean());
         return line.getNow(Optional.empty());
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.shelfmark.compat.plugin.PackagingContract;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.StoreContext;
@@ -19,41 +20,38 @@ import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.ServiceLoader;
-import java.util.jar.JarFile;
-import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.Timeout;
 
-/** The directory that goes onto a broker holds what is needed, and nothing that the broker has. */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Timeout(60)
 @Tag("dynamodb")
-final class PluginDirectoryIT {
-
-    private static final Path DIRECTORY =
-            Path.of(Objects.requireNonNull(System.getProperty("shelfmark.plugin.directory"), "run by Maven only"));
+final class PackagingIT extends PackagingContract {
 
     private static final long LARGEST = 13L * 1024 * 1024;
 
+    private final Set<String> signedTargets = ConcurrentHashMap.newKeySet();
     private HttpServer server;
 
     /** Stands in for a DynamoDB without items, and for an STS that issues no credentials. */
-    @BeforeAll
+    @BeforeEach
     void startServer() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
             exchange.getRequestBody().readAllBytes();
+            if (exchange.getRequestHeaders().getFirst("Authorization") != null) {
+                signedTargets.add(String.valueOf(exchange.getRequestHeaders().getFirst("X-Amz-Target")));
+            }
             byte[] answer = "{}".getBytes(StandardCharsets.UTF_8);
             exchange.getResponseHeaders().add("Content-Type", "application/x-amz-json-1.0");
             exchange.sendResponseHeaders(200, answer.length);
@@ -64,59 +62,60 @@ final class PluginDirectoryIT {
         server.start();
     }
 
-    @AfterAll
+    @AfterEach
     void stopServer() {
         server.stop(0);
     }
 
-    private static List<Path> jars() throws IOException {
-        try (Stream<Path> files = Files.list(DIRECTORY)) {
-            return files.filter(file -> file.toString().endsWith(".jar")).toList();
-        }
+    @Override
+    protected List<String> expectedJars() {
+        return List.of(
+                "annotations",
+                "apache5-client",
+                "auth",
+                "aws-core",
+                "aws-json-protocol",
+                "aws-query-protocol",
+                "caffeine",
+                "checksums",
+                "checksums-spi",
+                "dynamodb",
+                "endpoints-spi",
+                "http-auth",
+                "http-auth-aws",
+                "http-auth-spi",
+                "http-client-spi",
+                "httpclient5",
+                "httpcore5",
+                "httpcore5-h2",
+                "identity-spi",
+                "json-utils",
+                "metrics-spi",
+                "profiles",
+                "protocol-core",
+                "reactive-streams",
+                "regions",
+                "retries",
+                "retries-spi",
+                "sdk-core",
+                "shelfmark-catalogue",
+                "shelfmark-plugin",
+                "shelfmark-spi",
+                "shelfmark-dynamodb-store",
+                "sts",
+                "third-party-jackson-core",
+                "utils",
+                "utils-lite");
     }
 
-    @Test
-    void containsOnlyTheSdkOneHttpClientAndShelfmark() throws IOException {
-        assertThat(jars())
-                .extracting(jar -> jar.getFileName().toString().replaceFirst("-[0-9]+\\..*", ""))
-                .containsExactlyInAnyOrder(
-                        "annotations",
-                        "apache5-client",
-                        "auth",
-                        "aws-core",
-                        "aws-json-protocol",
-                        "aws-query-protocol",
-                        "caffeine",
-                        "commons-io",
-                        "checksums",
-                        "checksums-spi",
-                        "dynamodb",
-                        "endpoints-spi",
-                        "http-auth",
-                        "http-auth-aws",
-                        "http-auth-spi",
-                        "http-client-spi",
-                        "httpclient5",
-                        "httpcore5",
-                        "httpcore5-h2",
-                        "identity-spi",
-                        "json-utils",
-                        "metrics-spi",
-                        "profiles",
-                        "protocol-core",
-                        "reactive-streams",
-                        "regions",
-                        "retries",
-                        "retries-spi",
-                        "sdk-core",
-                        "shelfmark-catalogue",
-                        "shelfmark-plugin",
-                        "shelfmark-spi",
-                        "shelfmark-dynamodb-store",
-                        "sts",
-                        "third-party-jackson-core",
-                        "utils",
-                        "utils-lite");
+    /** The SDK's classes have other names in the single jar, and are still found: a signed request arrives. */
+    @Override
+    protected void assertWorks(RemoteLogMetadataManager manager) {
+        manager.configure(settings(Map.of("store", "dynamodb", "cluster.id", "a-cluster", "broker.id", "1")));
+        Awaitility.await("a request of the plugin")
+                .atMost(Duration.ofSeconds(60))
+                .untilAsserted(
+                        () -> assertThat(signedTargets).anyMatch(target -> target.startsWith("DynamoDB_20120810.")));
     }
 
     @Test
@@ -126,51 +125,6 @@ final class PluginDirectoryIT {
             size += Files.size(jar);
         }
         assertThat(size).isLessThan(LARGEST);
-    }
-
-    @Test
-    void containsNoClassThatTheBrokerProvides() throws IOException {
-        for (Path jar : jars()) {
-            try (JarFile file = new JarFile(jar.toFile())) {
-                assertThat(file.stream().map(ZipEntry::getName))
-                        .as(jar.toString())
-                        .noneMatch(name -> name.startsWith("org/slf4j/")
-                                || name.startsWith("org/apache/kafka/")
-                                || name.startsWith("org/jspecify/")
-                                || name.startsWith("io/netty/")
-                                || name.startsWith("scala/"));
-            }
-        }
-    }
-
-    @Test
-    void everyManifestHasTheVersion() throws IOException {
-        for (Path jar : jars()) {
-            if (jar.getFileName().toString().startsWith("shelfmark-")) {
-                try (JarFile file = new JarFile(jar.toFile())) {
-                    assertThat(file.getManifest().getMainAttributes().getValue("Implementation-Version"))
-                            .as(jar.toString())
-                            .isEqualTo(System.getProperty("shelfmark.version"));
-                }
-            }
-        }
-    }
-
-    @Test
-    void isAlsoPackagedAsAnArchive() {
-        assertThat(Path.of(DIRECTORY + ".tar.gz")).isNotEmptyFile();
-    }
-
-    @Test
-    void worksInAClassLoaderOfItsOwn() throws IOException {
-        try (ChildFirst loader = new ChildFirst(urls())) {
-            try (CatalogueStore store = open(loader, Map.of())) {
-                assertThat(store.cluster("nobody")).isEmpty();
-                assertThatThrownBy(store::verify).isInstanceOf(StoreException.SchemaMismatch.class);
-            }
-            assertThatThrownBy(() -> loader.loadClass("io.netty.channel.Channel"))
-                    .isInstanceOf(ClassNotFoundException.class);
-        }
     }
 
     /** The SDK loads this class through the thread's class loader, which on a broker does not have the SDK. */
@@ -196,14 +150,18 @@ final class PluginDirectoryIT {
                 .map(ServiceLoader.Provider::get)
                 .findFirst()
                 .orElseThrow();
+        return provider.open(new StoreContext(
+                provider.configDef().parse(settings(more)), Retention.NONE, "isolated", StoreListener.NONE));
+    }
+
+    private Map<String, String> settings(Map<String, String> more) {
         Map<String, String> settings = new HashMap<>(Map.of(
                 "dynamodb.region", "eu-central-1",
                 "dynamodb.endpoint", "http://127.0.0.1:" + server.getAddress().getPort(),
                 "dynamodb.credentials.access.key.id", "AKIDTEST",
                 "dynamodb.credentials.secret.access.key", "of-no-worth"));
         settings.putAll(more);
-        return provider.open(
-                new StoreContext(provider.configDef().parse(settings), Retention.NONE, "isolated", StoreListener.NONE));
+        return settings;
     }
 
     private static List<URL> urls() throws IOException {
@@ -217,7 +175,7 @@ final class PluginDirectoryIT {
     /** As a broker loads it: child first, Kafka and SLF4J from above, no SDK from above. */
     private static final class ChildFirst extends URLClassLoader {
         ChildFirst(List<URL> jars) {
-            super(jars.toArray(URL[]::new), PluginDirectoryIT.class.getClassLoader());
+            super(jars.toArray(URL[]::new), PackagingIT.class.getClassLoader());
         }
 
         @Override
