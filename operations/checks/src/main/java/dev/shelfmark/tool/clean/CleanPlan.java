@@ -1,5 +1,8 @@
 package dev.shelfmark.tool.clean;
 
+import dev.shelfmark.tool.support.cli.BoundedLines;
+import java.util.Optional;
+import java.io.InputStream;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.MappingIterator;
 import com.google.common.hash.Hashing;
@@ -74,17 +77,23 @@ record CleanPlan(OutputStream out) {
      */
     static Predicate<Finding> approvedBy(Path saved) {
         LongStream.Builder lines = LongStream.builder();
-        try (MappingIterator<Item> items = Json.MAPPER.readerFor(Item.class).readValues(Files.newInputStream(saved))) {
-            while (items.hasNextValue()) {
-                lines.add(items.nextValue().fingerprint());
-            }
-        } catch (JsonProcessingException e) {
-            throw CommandException.usage("--plan: " + saved + " was not written by 'shelfmark clean'", e);
+        try (InputStream in = Files.newInputStream(saved)) {
+            BoundedLines.forEach(in, (line, number) -> lines.add(parse(line, number, saved).fingerprint()));
         } catch (IOException e) {
             throw CommandException.usage(
-                    "cannot read the plan: " + FileErrors.reason(e) + "; run the command without --yes first", e);
+                    "cannot read the plan " + saved + ": " + FileErrors.reason(e) + "; run the command without --yes first", e);
         }
         long[] approved = lines.build().sorted().toArray();
         return finding -> Arrays.binarySearch(approved, Item.of(finding).fingerprint()) >= 0;
+    }
+
+    private static Item parse(String line, long number, Path saved) {
+        String foreign = "--plan: line " + number + " of " + saved + " was not written by 'shelfmark clean'";
+        try {
+            return Optional.ofNullable(Json.MAPPER.readValue(line, Item.class))
+                    .orElseThrow(() -> CommandException.usage(foreign));
+        } catch (JsonProcessingException e) {
+            throw CommandException.usage(foreign, e);
+        }
     }
 }

@@ -176,7 +176,7 @@ final class CleanCommandTest extends TieredCluster {
 
         assertThat(List.of(live, orphan)).allMatch(this::exists);
         Files.writeString(plan, "kind,key\n");
-        assertThat(clean(" --yes").exits(2).err()).contains("was not written by");
+        assertThat(clean(" --yes").exits(2).err()).contains("line 1 of", "was not written by");
     }
 
     @Test

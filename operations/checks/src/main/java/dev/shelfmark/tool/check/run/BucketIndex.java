@@ -1,5 +1,8 @@
 package dev.shelfmark.tool.check.run;
 
+import java.time.Duration;
+import com.google.common.base.Strings;
+import java.util.HashMap;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 
 import dev.shelfmark.kafka.KafkaMapping;
@@ -55,6 +58,9 @@ public final class BucketIndex implements AutoCloseable {
         /** Also segments whose rows look correct. */
         EVERY_SEGMENT
     }
+
+    /** S3 writes an inventory at least once a week, and can take two days to deliver it. */
+    private static final Duration OLDEST_INVENTORY = Duration.ofDays(10);
 
     private final Bucket bucket;
     private final String clusterId;
@@ -186,7 +192,8 @@ public final class BucketIndex implements AutoCloseable {
     /**
      * If the listing came from a bucket inventory, checks whether the segments without a live row still exist, and
      * drops those that are gone from the snapshot. An inventory can be days old, so brokers have usually deleted these
-     * segments in the meantime.
+     * segments in the meantime. If one remains, its fate depends on the partition's other segments, so we list those
+     * again too. Otherwise, the last whole copy of some records could pass for the duplicate of a lost segment.
      */
     void confirmInventory(PartitionSnapshot snapshot) {
         if (!bucket.hasInventory()) {
@@ -194,9 +201,7 @@ public final class BucketIndex implements AutoCloseable {
         }
         Map<UUID, SegmentObjects> segments = Objects.requireNonNull(snapshot.objects());
         for (SegmentObjects segment : List.copyOf(segments.values())) {
-            SegmentRecord row = snapshot.rows().find(segment.id());
-            boolean isLive = row != null && row.state().live();
-            if (!isLive && bucket.name(segment.firstKey()).isPresent()) {
+            if (!hasLiveRow(snapshot, segment) && bucket.name(segment.firstKey()).isPresent()) {
                 requests.start(() -> bucket.segmentOf(segment.firstKey()), now -> {
                     if (now.files().isEmpty()) {
                         segments.remove(segment.id());
@@ -207,6 +212,34 @@ public final class BucketIndex implements AutoCloseable {
             }
         }
         requests.finish();
+        if (!segments.values().stream().allMatch(segment -> hasLiveRow(snapshot, segment))) {
+            listAgain(segments);
+        }
+    }
+
+    private static boolean hasLiveRow(PartitionSnapshot snapshot, SegmentObjects segment) {
+        SegmentRecord row = snapshot.rows().find(segment.id());
+        return row != null && row.state().live();
+    }
+
+    /** Adds no segment, because its row may be newer than the rows that we have read. */
+    private void listAgain(Map<UUID, SegmentObjects> segments) {
+        Map<String, SegmentObjects> byPath = new HashMap<>();
+        segments.values().forEach(segment -> pathOf(segment).ifPresent(path -> byPath.put(path, segment)));
+        byPath.values().forEach(segment -> segments.remove(segment.id()));
+        byPath.keySet().stream()
+                .reduce(Strings::commonPrefix)
+                .ifPresent(common -> bucket.listNow(common, stored -> {
+                    SegmentObjects now = listed(stored);
+                    if (pathOf(now).filter(byPath::containsKey).isPresent()) {
+                        segments.put(now.id(), now);
+                    }
+                }));
+    }
+
+    /** Returns what the keys of a segment's objects have in common; empty if they are below a former prefix. */
+    private Optional<String> pathOf(SegmentObjects segment) {
+        return bucket.name(segment.firstKey()).map(name -> name.segmentPath(segment.firstKey()));
     }
 
     /** Reads the descriptions that the rules need, and adds them to the snapshot. */
@@ -328,9 +361,10 @@ public final class BucketIndex implements AutoCloseable {
     }
 
     private boolean shouldHaveBeenListed(PartitionSnapshot snapshot, SegmentRecord row, SegmentObjects found) {
-        return !bucket.hasInventory()
-                && row.finishedVersion() <= versionsBeforeListing.applyAsLong(snapshot.key())
-                && bucket.inFolderOf(snapshot.topic().name(), found.stored());
+        boolean isOldEnough = bucket.hasInventory()
+                ? found.stored().writtenMs() < snapshot.now().minus(OLDEST_INVENTORY).toEpochMilli()
+                : row.finishedVersion() <= versionsBeforeListing.applyAsLong(snapshot.key());
+        return isOldEnough && bucket.inFolderOf(snapshot.topic().name(), found.stored());
     }
 
     /**
@@ -339,7 +373,10 @@ public final class BucketIndex implements AutoCloseable {
      */
     Optional<String> whyListingIsIncomplete() {
         return Optional.ofNullable(unlistedKey)
-                .map(key -> "the listing of " + bucket + " is incomplete, because it lacks objects that exist, such as "
+                .map(key -> bucket.hasInventory()
+ ? "the inventory is outdated, because it lacks objects that are more than " + OLDEST_INVENTORY.toDays()
+ + " days old, such as " + key + ". It may still list objects that are lost, so use the newest report"
+ : "the listing of " + bucket + " is incomplete, because it lacks objects that exist, such as "
                         + key + ". Orphans and segments without a row may be missing from it too");
     }
 

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.storage.bucket;
 
+import dev.shelfmark.tool.support.console.Formats;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
@@ -65,7 +66,7 @@ record AivenManifest(JsonNode root, OptionalLong compressedBytes) {
             throws UnreadableSegmentException, IOException {
         if (object.size() > MOST_BYTES) {
             throw new UnreadableSegmentException(
-                    "its manifest has " + object.size() + " bytes; the limit is " + MOST_BYTES);
+                    "its manifest " + object.key() + " has " + object.size() + " bytes; the limit is " + Formats.bytes(MOST_BYTES));
         }
         try (InputStream in = storage.open(object.key());
                 AivenChunkSizes parser = new AivenChunkSizes(MAPPER.createParser(in))) {

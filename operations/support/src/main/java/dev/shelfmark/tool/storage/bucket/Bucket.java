@@ -1,5 +1,7 @@
 package dev.shelfmark.tool.storage.bucket;
 
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.SegmentRecord;
@@ -33,6 +35,8 @@ public final class Bucket implements AutoCloseable {
 
     private static final int SAMPLED_FOLDERS = 20;
     private static final int SAMPLED_OBJECTS = 1_000;
+    private static final Pattern ICEBERG_FILE = Pattern.compile("(?<table>.+)/(?:data|metadata)/.+");
+    private static final Pattern ICEBERG_SEGMENT = Pattern.compile(".+/" + ObjectName.ID + "\\.puffin");
 
     private final ObjectStorage storage;
     private final String prefix;
@@ -72,7 +76,7 @@ public final class Bucket implements AutoCloseable {
      * always ask the storage itself.
      */
     public void list(Consumer<StoredSegment> segments) {
-        listBelow(prefix, segments);
+        listBelow(prefix, inventory, segments);
     }
 
     /** Whether listings come from an inventory, and so may lack the newest segments. */
@@ -82,16 +86,21 @@ public final class Bucket implements AutoCloseable {
 
     /** Lists the segments of one topic, without listing the objects of others. */
     public void list(String topic, UUID topicId, Consumer<StoredSegment> segments) {
-        listBelow(prefix + layout.topicPrefix(topic, topicId), segments);
+        listBelow(prefix + layout.topicPrefix(topic, topicId), inventory, segments);
     }
 
-    private void listBelow(String below, Consumer<StoredSegment> segments) {
+    /** Lists the segments whose full keys begin with a text, as they are now, even if there is an inventory. */
+    public void listNow(String keyPrefix, Consumer<StoredSegment> segments) {
+        listBelow(keyPrefix, null, segments);
+    }
+
+    private void listBelow(String below, @Nullable Inventory from, Consumer<StoredSegment> segments) {
         try (SegmentAssembler assembler = new SegmentAssembler(layout, workDirectory, segments)) {
             Consumer<StoredObject> add = object -> name(object.key()).ifPresent(name -> assembler.add(object, name));
-            if (inventory == null) {
+            if (from == null) {
                 storage.list(below).forEachOrdered(add);
             } else {
-                inventory.list(below, add);
+                from.list(below, add);
             }
             assembler.finish();
         }
@@ -275,7 +284,7 @@ public final class Bucket implements AutoCloseable {
     /**
      * Looks for evidence that the storage plugin uses a different layout. If a sample of the storage contains no
      * segment that our layout recognises, this returns a key that contains a topic's id but is not in that topic's
-     * folder.
+     * folder, or the key of a segment in a topic's Iceberg table.
      *
      * @param topics the topics' names by their ids
      */
@@ -293,7 +302,28 @@ public final class Bucket implements AutoCloseable {
                 }
             }
         }
-        return Optional.empty();
+        return keyInIcebergTable(keys, topics.values());
+    }
+
+    /**
+     * Aiven's plugin can write a topic's records to an Iceberg table, whose keys do not contain the topic's id. It then
+     * keeps each segment's indexes in {@code TABLE/metadata/SEGMENTID.puffin}, which a sample of the data files lacks.
+     */
+    private Optional<String> keyInIcebergTable(List<String> sampled, Collection<String> topics) {
+        return sampled.stream()
+                .map(ICEBERG_FILE::matcher)
+                .filter(Matcher::matches)
+                .map(file -> file.group("table"))
+                .distinct()
+                .filter(table -> topics.stream().anyMatch(table::contains))
+                .limit(SAMPLED_FOLDERS)
+                .flatMap(table -> storage
+                        .list(table + "/metadata/")
+                        .map(StoredObject::key)
+                        .filter(ICEBERG_SEGMENT.asMatchPredicate())
+                        .findAny()
+                        .stream())
+                .findFirst();
     }
 
     private List<String> sample() {

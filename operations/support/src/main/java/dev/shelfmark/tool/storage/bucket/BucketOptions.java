@@ -108,7 +108,7 @@ public final class BucketOptions {
             names = "--inventory",
             paramLabel = "FILE",
             description = "Use this S3 inventory (.csv or .csv.gz) instead of listing a very large bucket. It must"
-                    + " contain the current versions with their size and last modified date.")
+                    + " be one recent report of the current versions, with their size and last modified date.")
     private @Nullable Path inventory;
 
     @Option(
@@ -173,6 +173,11 @@ public final class BucketOptions {
         return option == null && bucket == null && usesFile
                 ? ConfigOption.of(spec).setting(key).orElse(null)
                 : option;
+    }
+
+    /** Whether an inventory replaces the listing. */
+    public boolean hasInventory() {
+        return inventory != null;
     }
 
     /** Returns the directory for temporary files. */

@@ -89,7 +89,8 @@ final class GoogleBucket implements ObjectStorage {
                 .map(object -> new StoredObject(
                         object.getName(),
                         object.getSize().longValueExact(),
-                        Instant.ofEpochMilli(object.getUpdated().getValue())));
+                        // "updated" would also change with the storage class.
+Instant.ofEpochMilli(object.getTimeCreated().getValue())));
     }
 
     @Override
@@ -109,7 +110,7 @@ final class GoogleBucket implements ObjectStorage {
                     .setPrefix(prefix)
                     .setDelimiter(delimiter)
                     .setPageToken(from)
-                    .setFields("nextPageToken,prefixes,items(name,size,updated)")
+                    .setFields("nextPageToken,prefixes,items(name,size,timeCreated)")
                     .execute();
         } catch (IOException e) {
             throw failure("list", e);

@@ -1,5 +1,9 @@
 package dev.shelfmark.tool.storage.bucket;
 
+import dev.shelfmark.tool.support.cli.BoundedLines;
+import com.google.common.hash.Hashing;
+import java.util.TreeSet;
+import java.util.NavigableSet;
 import dev.shelfmark.text.TextFiles;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.FileErrors;
@@ -28,19 +32,41 @@ public record Inventory(Path file) {
     private static final Pattern LINE =
             Pattern.compile("\"[^\"]*\",\"([^\"]{1,4096})\",\"([0-9]+)\",\"([^\"]+)\"(,.*)?");
 
+    private static final int SAMPLED_KEYS = 10_000;
+
     /** Passes each object whose key begins with the prefix to the consumer. */
     void list(String prefix, Consumer<StoredObject> objects) {
         try (InputStream raw = Files.newInputStream(file);
                 InputStream in = file.toString().endsWith(".gz") ? new GZIPInputStream(raw) : raw) {
-            LineNumberReader lines = new LineNumberReader(TextFiles.reader(in, StandardCharsets.UTF_8));
-            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                StoredObject object = parse(line, lines.getLineNumber());
+            NavigableSet<Long> sample = new TreeSet<>();
+            BoundedLines.forEach(in, (line, number) -> {
+                StoredObject object = parse(line, number);
+                requireNew(object.key(), number, sample);
                 if (object.key().startsWith(prefix)) {
                     objects.accept(object);
                 }
-            }
+            });
         } catch (IOException e) {
             throw CommandException.usage("cannot read the inventory " + file + ": " + FileErrors.reason(e), e);
+        }
+    }
+
+    /**
+     * Refuses a file that joins the reports of several days, because it lists objects that were lost long ago. Such
+     * reports have most keys in common, so it is enough to remember the keys with the lowest hashes.
+     */
+    private void requireNew(String key, long number, NavigableSet<Long> sample) {
+        long hash = Hashing.murmur3_128().hashUnencodedChars(key).asLong();
+        if (sample.size() == SAMPLED_KEYS && hash > sample.last()) {
+            return;
+        }
+        if (!sample.add(hash)) {
+            throw CommandException.usage("line " + number + " of " + file + " repeats the key " + key
+                    + ", so the file seems to join several reports. Join only the files that the newest"
+                    + " manifest.json names (docs/reference/bucket.md#buckets-that-are-too-large-to-list)");
+        }
+        if (sample.size() > SAMPLED_KEYS) {
+            sample.pollLast();
         }
     }
 

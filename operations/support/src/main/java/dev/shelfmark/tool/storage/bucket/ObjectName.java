@@ -13,7 +13,7 @@ public record ObjectName(String folder, SegmentName segment, String file) {
     public static final String ID = "([A-Za-z0-9_-]{22})";
 
     /** Returns the prefix that the keys of all the segment's objects share, given this object's full key. */
-    String segmentPath(String key) {
+    public String segmentPath(String key) {
         return key.substring(0, key.length() - file.length());
     }
 }

@@ -58,9 +58,9 @@ public interface SegmentLayout {
         return Optional.empty();
     }
 
-    /** All layouts on the class path, by name. */
+    /** All layouts on the class path, by their names in any case. */
     static Map<String, SegmentLayout> all() {
-        Map<String, SegmentLayout> layouts = new TreeMap<>();
+        Map<String, SegmentLayout> layouts = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         ServiceLoader.load(SegmentLayout.class).forEach(layout -> layouts.put(layout.name(), layout));
         return layouts;
     }

@@ -225,6 +225,22 @@ final class BucketTest {
     }
 
     @Test
+    void anInventoryMayHaveBlankLinesButNoEndlessOne() throws Exception {
+        Files.createDirectories(root());
+        String line = "\"tiered\",\"" + PATH + ".log\",\"5\",\"2026-05-03T10:15:30.000Z\"\r\n";
+
+        assertThat(list(open("--inventory " + put("blank.csv", line + "\r\n")))).hasSize(1);
+        Path endless = put("endless.csv", line + "x".repeat(100_000));
+        assertThatThrownBy(() -> list(open("--inventory " + endless)))
+                .hasMessageContainingAll("endless.csv", "line 2 is longer than the limit of 65,536 characters");
+    }
+
+    @Test
+    void aLayoutsNameMayHaveCapitals() {
+        assertThat(SegmentLayout.named("Aiven")).isInstanceOf(AivenLayout.class);
+    }
+
+    @Test
     void aManifestOfManyChunksDescribesItsSegment() throws Exception {
         upload(PATH, MANIFEST.replace(":\"\",", ":\"" + "A".repeat(3_000_000) + "\","));
         SegmentRecord found = only(open(""));

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.storage.bucket;
 
+import java.time.temporal.ChronoUnit;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -29,6 +30,9 @@ import java.util.stream.Stream;
 final class GoogleStandIn implements AutoCloseable {
 
     private static final Pattern PATH = Pattern.compile("(?:/download)?/storage/v1/b/tiered/o(?:/([^/]+))?");
+    /** The time of every upload. Each listing also reports a later change, as after a move to another storage class. */
+    static final Instant CREATED = Instant.now().truncatedTo(ChronoUnit.SECONDS).minusSeconds(1);
+
     private static final int PAGE = 3;
 
     final NavigableMap<String, String> objects = new ConcurrentSkipListMap<>();
@@ -95,7 +99,7 @@ final class GoogleStandIn implements AutoCloseable {
                         .put(
                                 "size",
                                 Integer.toString(objects.getOrDefault(key, "").length()))
-                        .put("updated", Instant.now().toString()));
+                        .put("timeCreated", CREATED.toString()).put("updated", Instant.now().toString()));
         if (keys.size() > PAGE) {
             page.put("nextPageToken", keys.get(PAGE));
         }

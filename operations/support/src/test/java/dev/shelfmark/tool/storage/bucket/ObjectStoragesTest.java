@@ -147,6 +147,13 @@ final class ObjectStoragesTest {
         }
 
         @Test
+        void aChangeOfTheStorageClassDoesNotMakeAnObjectNew() {
+            put("old", "");
+
+            assertThat(open().list("old")).extracting(StoredObject::lastModified).containsExactly(GoogleStandIn.CREATED);
+        }
+
+        @Test
         void repeatsAThrottledRequest() {
             put("throttled", "");
             server.throttleNext.set(true);
