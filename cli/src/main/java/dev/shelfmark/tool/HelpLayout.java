@@ -84,6 +84,7 @@ final class HelpLayout {
                             "--accept-gaps",
                             "--accept-later-start",
                             "--accept-missing-offsets",
+                            "--accept-skipping",
                             "--brokers-are-gone",
                             "--no-broker-check",
                             "--no-bucket-check",

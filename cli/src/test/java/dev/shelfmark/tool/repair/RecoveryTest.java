@@ -330,7 +330,7 @@ final class RecoveryTest extends TieredCluster {
         upload(segment(0, 99));
         localStart(150);
         assertThat(repair(" --yes").exits(1).err())
-                .contains("1 x GAP", "--topic orders:7", "--to-offset 150", "rather than a copy");
+                .contains("1 x GAP", "rather than a copy", LOSE);
 
         localStart(100);
         upload(AuditFixture.of(shell.store(), "secret", 0), segment(0, 99));

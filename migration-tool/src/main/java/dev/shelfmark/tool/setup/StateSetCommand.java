@@ -1,5 +1,8 @@
 package dev.shelfmark.tool.setup;
 
+import dev.shelfmark.tool.support.groups.SkipOption;
+import dev.shelfmark.tool.support.groups.GroupGuard;
+import dev.shelfmark.tool.support.groups.Loss;
 import dev.shelfmark.audit.status.ClusterStatus;
 import dev.shelfmark.audit.status.StateMeaning;
 import dev.shelfmark.store.cluster.BrokerRegistration;
@@ -72,6 +75,9 @@ public final class StateSetCommand extends ToolCommand {
             paramLabel = "CLUSTER",
             description = "Accept the loss of the records that the catalogue lacks. Give the cluster's id to confirm.")
     private @Nullable String acceptDataLoss;
+
+    @Mixin
+    private final SkipOption skipping = new SkipOption();
 
     @Override
     protected void run() {
@@ -202,10 +208,14 @@ public final class StateSetCommand extends ToolCommand {
                         "the catalogue has no segment for records that brokers consider to be tiered: "
                                 + Coverage.describe(gaps)
                                 + ". These records would be lost. Rebuild their rows with 'shelfmark repair'"
-                                + " (docs/guides/recovery.md). If you cannot, " + Coverage.GROUPS_FIRST
-                                + ". Then accept the loss with --accept-data-loss "
+                                + " (docs/guides/recovery.md). If you cannot, accept the loss with --accept-data-loss "
                                 + clusterId + ". Nothing was changed");
             }
+            List<Loss> losses = Coverage.losses(gaps, cluster);
+            GroupGuard groups = new GroupGuard(cluster.groups(), skipping, progress());
+            groups.requireNoSkipsWhilePaused(losses);
+            groups.moveStoppedGroups(losses);
+            groups.requirePassed(losses);
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.setup;
 
+import org.apache.kafka.common.TopicPartition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.audit.status.StateMeaning;
@@ -151,6 +152,24 @@ class StateCommandTest {
                 .contains("the catalogue has no cluster", "shelfmark init", "shelfmark migrate");
         assertThat(shell.runConfigured("state", "--output", "json").out().strip())
                 .isEqualTo("[ ]");
+    }
+
+    @Test
+    void anAcceptedLossCostsTheGroupsOnlyTheMissingRecords() {
+        registered(ClusterState.RECOVERING);
+        shell.localStart(UUID.randomUUID(), "orders", 2, 300);
+        TopicPartition orders = new TopicPartition("orders", 2);
+        shell.brokers.groups.commit("billing", orders, 100);
+        shell.brokers.groups.running.add("billing");
+        String open = "state set " + Shell.CLUSTER + " ready --yes --note x --bootstrap-server broker:9092"
+                + " --accept-data-loss " + Shell.CLUSTER;
+
+        assertThat(shell.runConfigured(open).exits(1).err()).contains("Stop billing");
+        assertThat(now().state()).isEqualTo(ClusterState.RECOVERING);
+
+        shell.brokers.groups.running.clear();
+        shell.runConfigured(open).exits(0);
+        assertThat(shell.brokers.groups.offset("billing", orders)).isEqualTo(300);
     }
 
     @Test

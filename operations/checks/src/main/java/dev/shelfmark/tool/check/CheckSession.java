@@ -190,6 +190,11 @@ public final class CheckSession implements AutoCloseable {
         return index;
     }
 
+    /** Whether the operator vouches that the brokers, the bucket and the database belong together. */
+    public boolean trustsBucket() {
+        return options.trustBucket;
+    }
+
     /** Fails if the bucket appears to be the wrong one, unless {@code --trust-bucket} was given. */
     public void requireRightBucket(ConsistencyChecker checker, CatalogueMode mode) {
         BucketIndex index = checker.bucketIndex();

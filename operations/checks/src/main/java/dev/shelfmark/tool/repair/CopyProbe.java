@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * catalogue, whose own brokers would then take those offsets for tiered, and delete their local records.
  *
  * <p>A broker that has acknowledged a lock or a pause fails every tiered read of the affected partitions. If a leader with
- * that broker's id still reads a tiered record, it must be another process. No other result proves anything, so none stops
- * a repair.
+ * that broker's id still reads a tiered record, it must be another process. No other answer proves anything, so none stops
+ * a repair, but the brokers must answer.
  */
 record CopyProbe(CheckSession session, ConsistencyChecker checker, Brokers brokers) {
 
@@ -33,7 +33,7 @@ record CopyProbe(CheckSession session, ConsistencyChecker checker, Brokers broke
     private static final int MAX_PROBES = 5;
 
     /**
-     * Returns the evidence that the brokers use another catalogue, with advice; empty if there is none.
+     * Returns the reason to suspect that the brokers use another catalogue, with advice; empty if there is none.
      *
      * @param stopped partitions that are locked or paused
      * @param acknowledged the brokers that have acknowledged this in the catalogue
@@ -45,8 +45,10 @@ record CopyProbe(CheckSession session, ConsistencyChecker checker, Brokers broke
                             + " still reads the tiered records of " + read.partition() + ", although the catalogue's"
                             + " broker with that id has stopped doing so. " + ClusterIdentity.ADVICE);
         } catch (CommandException e) {
-            warn(e.getMessage());
-            return Optional.empty();
+            return session.trustsBucket()
+                    ? Optional.empty()
+                    : Optional.of("the command cannot tell these brokers from those of a copy: " + e.getMessage()
+                            + ". If that lasts, " + ClusterIdentity.CHECK_FIRST + ", and add --trust-bucket");
         }
     }
 
@@ -79,12 +81,10 @@ record CopyProbe(CheckSession session, ConsistencyChecker checker, Brokers broke
             isAnyRefused |= probe.isError();
         }
         if (!logs.isEmpty() && !isAnyRefused) {
-            warn("no leader was seen to stop its tiered reads for this repair");
+            session.progress().warning("the command cannot tell these brokers from those of a copy: no leader was seen"
+ + " to stop its tiered reads for this repair");
         }
         return Optional.empty();
     }
 
-    private void warn(@Nullable String why) {
-        session.progress().warning("the command cannot tell these brokers from those of a copy: " + why);
-    }
 }

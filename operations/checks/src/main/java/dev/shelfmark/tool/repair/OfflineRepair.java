@@ -44,10 +44,16 @@ record OfflineRepair(
         CheckSession session,
         ConsistencyChecker checker,
         RepairPolicy policy,
+        LostOffsets lostOffsets,
         BrokerWait brokerWait,
         Finding reason,
         CatalogueMode modeBefore)
         implements Repair {
+
+    @Override
+    public List<CheckScope> scopes() {
+        return List.of(CheckScope.pausedExcept(leaderlessPartitions()));
+    }
 
     @Override
     public ExitCode preview() {
@@ -90,6 +96,7 @@ record OfflineRepair(
             plan = repairRows(recovery, leaderless);
             recovery.writeBarrier();
             requireCoverage(brokers, leaderless);
+            lostOffsets.beforeResuming(CheckScope.pausedExcept(leaderless));
             unproved = quarantinesOf(leaderless);
             recovery.resume(
                     checker.refusals(),
@@ -255,7 +262,7 @@ record OfflineRepair(
     private RepairPlan repairRows(Recovery recovery, Set<PartitionKey> leaderless) {
         RepairExecutor executor = new RepairExecutor(session.store().store(), recovery::check);
         RepairPlan plan =
-                RepairRun.applying(session, checker, policy, executor).runOnce(CheckScope.pausedExcept(leaderless));
+                RepairRun.applying(session, checker, policy, executor, lostOffsets).runOnce(CheckScope.pausedExcept(leaderless));
         Optional<String> why = reasonToStayPaused(plan, leaderless);
         if (why.isPresent()) {
             throw staysPaused(why.get());
@@ -265,8 +272,9 @@ record OfflineRepair(
 
     private Optional<String> reasonToStayPaused(RepairPlan plan, Set<PartitionKey> leaderless) {
         PartitionFilter filter = session.filter();
-        // If tiered storage was already paused before this run, the cause may be in any topic.
-        if (filter.isPartial() && modeBefore == CatalogueMode.PAUSED) {
+        // If tiered storage was already paused before this run, the cause may be in any topic. Without brokers,
+        // nothing else verifies the other topics, and a restore relies on the record that all were compared.
+        if (filter.isPartial() && (modeBefore == CatalogueMode.PAUSED || session.brokers() == null)) {
             return Optional.of("only " + filter + " was checked, so run this again for all topics");
         }
         if (leaderless.size() > QuarantineNotice.MAX_NAMED) {

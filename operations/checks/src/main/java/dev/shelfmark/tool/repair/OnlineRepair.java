@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.repair;
 
+import java.util.List;
 import dev.shelfmark.tool.check.CheckSession;
 import dev.shelfmark.tool.check.run.CheckScope;
 import dev.shelfmark.tool.check.run.ConsistencyChecker;
@@ -7,7 +8,12 @@ import dev.shelfmark.tool.check.snapshot.CatalogueMode;
 import dev.shelfmark.tool.support.failure.ExitCode;
 
 /** Repairs a catalogue that has lost nothing, while brokers keep using it. */
-record OnlineRepair(CheckSession session, ConsistencyChecker checker, RepairPolicy policy) implements Repair {
+record OnlineRepair(CheckSession session, ConsistencyChecker checker, RepairPolicy policy, LostOffsets lostOffsets) implements Repair {
+
+    @Override
+    public List<CheckScope> scopes() {
+        return List.of(CheckScope.all(CatalogueMode.IN_USE));
+    }
 
     @Override
     public ExitCode preview() {
@@ -20,7 +26,7 @@ record OnlineRepair(CheckSession session, ConsistencyChecker checker, RepairPoli
     public ExitCode apply() {
         RepairExecutor executor = new RepairExecutor(session.store().store(), checker::requireReady);
         RepairPlan plan =
-                RepairRun.applying(session, checker, policy, executor).runOnce(CheckScope.all(CatalogueMode.IN_USE));
+                RepairRun.applying(session, checker, policy, executor, lostOffsets).runOnce(CheckScope.all(CatalogueMode.IN_USE));
         new SummaryRemoval(session, checker).apply();
         return exitCode(plan);
     }

@@ -53,6 +53,7 @@ final class PartitionRepair implements Repair {
     private final CheckSession session;
     private final ConsistencyChecker checker;
     private final RepairPolicy policy;
+    private final LostOffsets lostOffsets;
     private final BrokerWait brokerWait;
     private final PartitionLocker locker;
     private final QuarantineStatus atStart;
@@ -71,16 +72,23 @@ final class PartitionRepair implements Repair {
             CheckSession session,
             ConsistencyChecker checker,
             RepairPolicy policy,
+            LostOffsets lostOffsets,
             BrokerWait brokerWait,
             Set<PartitionKey> damaged) {
         this.session = session;
         this.checker = checker;
         this.policy = policy;
+        this.lostOffsets = lostOffsets;
         this.brokerWait = brokerWait;
         this.damaged = damaged;
         this.atStart = checker.topics().quarantineStatus();
         this.locker = new PartitionLocker(
                 session.store().administration(), Objects.requireNonNull(session.brokers()), brokerWait);
+    }
+
+    @Override
+    public List<CheckScope> scopes() {
+        return List.of(CheckScope.locked(damaged), CheckScope.inUseExcept(damaged));
     }
 
     @Override
@@ -108,7 +116,7 @@ final class PartitionRepair implements Repair {
         RepairPlan planOfOthers;
         try (RenewedClaim claim = claim()) {
             RepairExecutor executor = new RepairExecutor(session.store().store(), claim::check);
-            try (RepairRun run = RepairRun.applying(session, checker, policy, executor)) {
+            try (RepairRun run = RepairRun.applying(session, checker, policy, executor, lostOffsets)) {
                 unlockResumedPartitions();
                 for (List<PartitionKey> batch = nextBatch(); !batch.isEmpty(); batch = nextBatch()) {
                     attempted.addAll(batch);
@@ -193,6 +201,7 @@ final class PartitionRepair implements Repair {
         lock(provable);
         checker.reloadTopics();
         failures.addAll(run.run(CheckScope.locked(keysOf(provable))).unfinished());
+        lostOffsets.beforeResuming(CheckScope.locked(keysOf(provable)));
 
         Set<PartitionKey> proved = proveAndResume(keysOf(provable), executor);
         locker.remove(proved);

@@ -1,5 +1,7 @@
 package dev.shelfmark.tool.repair;
 
+import java.util.Optional;
+import dev.shelfmark.tool.support.groups.SkipOption;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.check.CheckSession;
 import dev.shelfmark.tool.check.SessionOptions;
@@ -54,14 +56,17 @@ public final class RepairCommand extends ToolCommand {
     @Mixin
     private final Confirmation confirmation = new Confirmation();
 
+    @Mixin
+    private final SkipOption skipping = new SkipOption();
+
     @Option(
             names = "--retire",
             paramLabel = "TOPIC",
             split = ",",
             description = "Retire the finished rows of these topics (names, patterns or ids) if their objects are"
                     + " lost, their topic is deleted or no longer tiered, or their records are not in the log."
-                    + " Kafka may then move the log start offset permanently, so first " + ClusterIdentity.CHECK_FIRST
-                    + ".")
+                    + " For a lost segment, the command first asks the leader, and moves the stopped consumer groups"
+ + " past the gap. Kafka may then move the log start offset permanently, so first " + ClusterIdentity.CHECK_FIRST + ".")
     private List<String> retire = new ArrayList<>();
 
     @Option(
@@ -74,7 +79,7 @@ public final class RepairCommand extends ToolCommand {
             names = "--accept-data-loss",
             paramLabel = "CLUSTER",
             description = "Resume tiered storage even though records are missing. Give the cluster's id to confirm"
-                    + " that you accept their loss.")
+                    + " that you accept their loss. The stopped consumer groups are moved past the gaps.")
     private @Nullable String acceptDataLoss;
 
     @Option(
@@ -102,9 +107,7 @@ public final class RepairCommand extends ToolCommand {
         validate();
         BucketIndex.Depth depth = rewrite ? BucketIndex.Depth.EVERY_SEGMENT : options.depth();
         try (CheckSession session = new CheckSession(options, target(), context(), out(), progress())) {
-            if (!retire.isEmpty()) {
-                requireNoSecondCluster(session.brokers());
-            }
+            Optional<String> whyCopyMayGoUnnoticed = requireNoSecondCluster(session.brokers());
             ConsistencyChecker checker = session.connectForChanges();
             target().clusters().find(checker.clusterId()).ifPresent(ClusterRecords::requireNoUnfinishedRestore);
             RepairPolicy policy = policy(checker.clusterId());
@@ -112,9 +115,16 @@ public final class RepairCommand extends ToolCommand {
             awaitIdentityOfRefusingProcess(session, checker, brokerWait);
             session.listBucket(checker, depth);
             warnIfObjectsMayBeForeign(session, checker);
-            Repair repair = new RepairPlanner(session, checker, policy, brokerWait, unknownTopics).choose();
+            LostOffsets lostOffsets = new LostOffsets(session, checker, policy, skipping);
+            Repair repair = new RepairPlanner(session, checker, policy, lostOffsets, brokerWait, unknownTopics).choose();
+            // This comes after the refusals that have proof of a copy, because it offers a way on.
+            whyCopyMayGoUnnoticed.filter(why -> !session.trustsBucket()).ifPresent(why -> {
+                throw CommandException.refused("nothing was changed, because " + why).withSteps(List.of(
+ "If you cannot remove the cause, " + ClusterIdentity.CHECK_FIRST + ", and add --trust-bucket."));
+            });
+            lostOffsets.examine(repair.scopes());
+            exitWith((confirmation.isGiven() ? apply(repair, lostOffsets) : preview(repair, lostOffsets)).code());
             MarkerRepair marker = new MarkerRepair(session, checker, brokerWait);
-            exitWith((confirmation.isGiven() ? repair.apply() : repair.preview()).code());
             boolean hasExaminedMarker = confirmation.isGiven() ? marker.apply() : marker.preview();
             if (!hasExaminedMarker) {
                 exitWith(ExitCode.REFUSED.code());
@@ -122,16 +132,31 @@ public final class RepairCommand extends ToolCommand {
         }
     }
 
+    private static ExitCode preview(Repair repair, LostOffsets lostOffsets) {
+        ExitCode exitCode = repair.preview();
+        lostOffsets.preview();
+        return exitCode;
+    }
+
+    private static ExitCode apply(Repair repair, LostOffsets lostOffsets) {
+        lostOffsets.beforeRepair();
+        ExitCode exitCode = repair.apply();
+        return lostOffsets.afterRepair() ? exitCode : ExitCode.REFUSED;
+    }
+
     /**
      * A copy's topics and logs differ from the original's, whose rows would therefore look dead. A plain repair may be
      * urgent and ends no finished row, so it goes ahead even if somebody has forgotten a copy.
+     *
+     * @return why a copy cannot be ruled out
      */
-    private void requireNoSecondCluster(@Nullable Brokers brokers) {
-        if (brokers != null) {
-            ClusterIdentity identity = new ClusterIdentity(target().store(), brokers);
-            identity.requireNoSecondCluster(context().now());
-            identity.whyCopyMayGoUnnoticed(context().now()).ifPresent(progress()::warning);
+    private Optional<String> requireNoSecondCluster(@Nullable Brokers brokers) {
+        if (brokers == null || retire.isEmpty()) {
+            return Optional.empty();
         }
+        ClusterIdentity identity = new ClusterIdentity(target().store(), brokers);
+        identity.requireNoSecondCluster(context().now());
+        return identity.whyCopyMayGoUnnoticed(context().now());
     }
 
     /**
@@ -179,6 +204,9 @@ public final class RepairCommand extends ToolCommand {
         options.requireBucketOfTheseBrokers();
         if (rewrite && !options.bucket.given()) {
             throw CommandException.usage("--rewrite needs --bucket");
+        }
+        if ((acceptDataLoss != null || unknownTopics) && options.bucket.hasInventory()) {
+            throw CommandException.usage("an inventory lacks the newest segments, whose records would be given up, so leave out --inventory");
         }
         if (unknownTopics && options.brokers.connection().isPresent()) {
             throw CommandException.usage("--unknown-topics is only for a recovery without brokers, so leave it out");

@@ -1,5 +1,10 @@
 package dev.shelfmark.tool.repair;
 
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.console.Shell;
+import dev.shelfmark.tool.check.run.WrongBucketCheck;
+import dev.shelfmark.tool.check.run.BucketIndex;
+import java.util.concurrent.atomic.AtomicBoolean;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.check.CheckSession;
@@ -28,6 +33,7 @@ record RepairPlanner(
         CheckSession session,
         ConsistencyChecker checker,
         RepairPolicy policy,
+        LostOffsets lostOffsets,
         BrokerWait brokerWait,
         boolean unknownTopics) {
 
@@ -38,14 +44,18 @@ record RepairPlanner(
                 ofCluster.stream().filter(Finding::needsRecovery).findFirst();
         if (alreadyPaused.isPresent()) {
             requireRecoverable(alreadyPaused.get(), CatalogueMode.PAUSED);
-            return new OfflineRepair(session, checker, policy, brokerWait, alreadyPaused.get(), CatalogueMode.PAUSED);
+            return new OfflineRepair(session, checker, policy, lostOffsets, brokerWait, alreadyPaused.get(), CatalogueMode.PAUSED);
         }
 
         // Check everything first, because rows that were lost must not be repaired while brokers are using them.
         RepairPlan.Builder builder = new RepairPlan.Builder(policy);
+        AtomicBoolean addsRows = new AtomicBoolean();
         Set<PartitionKey> damaged = new LinkedHashSet<>();
         CheckSummary summary = checker.checkPartitions(findings -> {
             builder.add(findings);
+            if (findings.stream().anyMatch(finding -> finding.cause() == FindingCause.MISSING_ROW)) {
+                addsRows.set(true);
+            }
             findings.stream()
                     .filter(policy::needsRecovery)
                     .filter(finding -> finding.place().partition() != null)
@@ -54,15 +64,36 @@ record RepairPlanner(
         RepairPlan plan = builder.build(summary);
         if (plan.reasonToRecover() == null) {
             session.requireRightBucket(checker, CatalogueMode.IN_USE);
-            return new OnlineRepair(session, checker, policy);
+            return new OnlineRepair(session, checker, policy, lostOffsets);
         }
         // A repair lock needs a catalogue id and brokers. With --unknown-topics there are no brokers.
         if (checker.topics().quarantineStatus().hasCatalogueId() && !unknownTopics) {
             requireRecoverable(plan.reasonToRecover(), CatalogueMode.IN_USE);
-            return new PartitionRepair(session, checker, policy, brokerWait, damaged);
+            if (addsRows.get()) {
+                requireNoSignOfACopy(plan);
+            }
+            return new PartitionRepair(session, checker, policy, lostOffsets, brokerWait, damaged);
         }
         requireRecoverable(plan.reasonToRecover(), CatalogueMode.PAUSED);
-        return new OfflineRepair(session, checker, policy, brokerWait, plan.reasonToRecover(), CatalogueMode.IN_USE);
+        return new OfflineRepair(session, checker, policy, lostOffsets, brokerWait, plan.reasonToRecover(), CatalogueMode.IN_USE);
+    }
+
+    /**
+     * The bucket of a running copy lacks our newest segments, and has segments of its own. With a row for such a
+     * segment, our brokers would delete local records that they have never uploaded. {@code --trust-bucket} is therefore
+     * not enough to add rows: the lost segments must be given up too, which their leaders have to confirm.
+     */
+    private void requireNoSignOfACopy(RepairPlan plan) {
+        BucketIndex index = checker.bucketIndex();
+        if (index != null && session.trustsBucket() && plan.hasRowsToGiveUp()) {
+            String topics = plan.topicsToRetire().isEmpty()
+                    ? "TOPIC --age 0s"
+                    : Shell.quote(String.join(",", plan.topicsToRetire()));
+            new WrongBucketCheck(checker, index, CatalogueMode.IN_USE)
+                    .require(". It also has segments without a row, which a running copy of the cluster may have"
+                            + " uploaded, so nothing was changed. If the missing objects are lost for good, add --retire "
+                            + topics);
+        }
     }
 
     private void requireRepairable(List<Finding> ofCluster) {
@@ -93,6 +124,11 @@ record RepairPlanner(
         if (lacksBrokers || lacksBucket) {
             throw reason.toRefusal(
                     "A recovery needs --bootstrap-server and --bucket, or both in the configuration file (docs/guides/recovery.md). Nothing was changed");
+        }
+        BucketIndex index = checker.bucketIndex();
+        if (brokers == null && index != null && index.bucket().hasInventory()) {
+            throw CommandException.usage("without brokers, nothing would show that the inventory lacks the newest"
+                    + " segments, so leave out --inventory");
         }
         if (brokers != null) {
             SharedTopics.requireNone(

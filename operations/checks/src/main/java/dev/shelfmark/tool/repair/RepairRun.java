@@ -1,5 +1,7 @@
 package dev.shelfmark.tool.repair;
 
+import dev.shelfmark.tool.support.console.Shell;
+import java.util.function.BiPredicate;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.tool.check.CheckSession;
 import dev.shelfmark.tool.check.FindingsTable;
@@ -50,6 +52,9 @@ final class RepairRun implements AutoCloseable {
     /** Null in a preview. */
     private final @Nullable RepairExecutor executor;
 
+    /** Selects the findings that must be left alone in a mode, although the policy permits their repair. */
+    private final BiPredicate<Finding, CatalogueMode> isHeldBack;
+
     private final List<CheckSummary> summaries = new ArrayList<>();
     private final Set<String> topicsToRetire = new TreeSet<>();
     private long repaired;
@@ -57,23 +62,24 @@ final class RepairRun implements AutoCloseable {
     private boolean isComplete;
 
     private RepairRun(
-            CheckSession session, ConsistencyChecker checker, RepairPolicy policy, @Nullable RepairExecutor executor) {
+            CheckSession session, ConsistencyChecker checker, RepairPolicy policy, @Nullable RepairExecutor executor, BiPredicate<Finding, CatalogueMode> isHeldBack) {
         this.session = session;
         this.checker = checker;
         this.policy = policy;
         this.executor = executor;
+        this.isHeldBack = isHeldBack;
         this.table = session.newTable(checker.advice());
     }
 
     /** Returns a run that prints what it would do. */
     static RepairRun previewing(CheckSession session, ConsistencyChecker checker, RepairPolicy policy) {
-        return new RepairRun(session, checker, policy, null);
+        return new RepairRun(session, checker, policy, null, (finding, mode) -> false);
     }
 
     /** Returns a run that repairs what the policy selects. */
     static RepairRun applying(
-            CheckSession session, ConsistencyChecker checker, RepairPolicy policy, RepairExecutor executor) {
-        return new RepairRun(session, checker, policy, executor);
+            CheckSession session, ConsistencyChecker checker, RepairPolicy policy, RepairExecutor executor, LostOffsets lostOffsets) {
+        return new RepairRun(session, checker, policy, executor, lostOffsets::isUnexamined);
     }
 
     /** Runs over a single scope, then completes and closes this run. */
@@ -149,11 +155,11 @@ final class RepairRun implements AutoCloseable {
                 // This partition was quarantined after the repair was planned, so it is not locked and must be left
                 // alone.
                 boolean isQuarantined = findings.stream().anyMatch(Finding::isQuarantine);
-                List<Finding> selected = isQuarantined ? List.of() : permitted.select(findings, scope.mode());
+                List<Finding> selected = isQuarantined ? List.of() : permitted.select(findings, scope.mode()).stream().filter(finding -> !isHeldBack.test(finding, scope.mode())).toList();
                 writers.start(() -> writer.apply(selected), failed -> {
                     repaired += selected.size() - failed.size();
                     builder.addNotApplied(failed.size());
-                    table.add(findings, outcomes(Set.copyOf(selected), failed, success));
+                    table.add(withoutGroupCommands(findings), outcomes(Set.copyOf(selected), failed, success));
                 });
                 if (findings.size() > MAX_QUEUED_FINDINGS) {
                     writers.finish();
@@ -177,13 +183,20 @@ final class RepairRun implements AutoCloseable {
         };
     }
 
+    /** The table would advise moving the groups by hand, which {@link LostOffsets} does for this command. */
+    private static List<Finding> withoutGroupCommands(List<Finding> findings) {
+        return findings.stream()
+                .map(finding -> finding.action() instanceof Finding.MoveConsumers ? finding.withAction(null) : finding)
+                .toList();
+    }
+
     private Outcome outcomeOfUnrepaired(Finding finding) {
         return policy.needsRetireOption(finding) ? Outcome.NEEDS_RETIRE : Outcome.LEFT;
     }
 
     /** Prints the findings of a partition that we are not going to repair. */
     void showUnrepaired(List<Finding> findings) {
-        table.add(findings, this::outcomeOfUnrepaired);
+        table.add(withoutGroupCommands(findings), this::outcomeOfUnrepaired);
         findings.stream()
                 .filter(policy::needsRetireOption)
                 .forEach(finding -> topicsToRetire.add(finding.place().topic()));
@@ -193,6 +206,7 @@ final class RepairRun implements AutoCloseable {
     void showUnrepaired(CheckScope scope) {
         table.complete(List.of(checker.checkPartitions(scope, this::showUnrepaired)));
         printHints();
+        adviseRetirement();
     }
 
     /** Prints what has become of a partition's quarantines, if it had any. */
@@ -214,6 +228,7 @@ final class RepairRun implements AutoCloseable {
         if (isComplete) {
             printHints();
             session.print(totals());
+            adviseRetirement();
         } else if (executor != null && executor.changes() > 0) {
             session.print("stopped after " + Formats.count(executor.changes(), "change")
                     + ". These changes are kept, and you can run the same command again to continue");
@@ -233,15 +248,15 @@ final class RepairRun implements AutoCloseable {
         if (table.counts().keySet().stream().anyMatch(FindingCause::withdrawsOffsets)) {
             session.progress().warning("a topic's tiering is off. " + StaleOffsets.KEEP_LOCAL_RECORDS);
         }
+    }
+
+    private void adviseRetirement() {
         if (!topicsToRetire.isEmpty()) {
             String rescue = table.counts().containsKey(FindingCause.DELETED_TOPIC)
                     ? "if a topic was lost rather than deleted, first save its records with 'shelfmark restore topic'; "
                     : "";
-            String groups = table.counts().containsKey(FindingCause.ROW_WITHOUT_OBJECT)
-                    ? ". Next, move the consumer groups past them (docs/guides/repair.md#give-up-a-damaged-segment)"
-                    : "";
             session.print(rescue + "before you give up the segments that are marked 'needs --retire', "
-                    + ClusterIdentity.CHECK_FIRST + groups + ". Then add --retire " + String.join(",", topicsToRetire));
+                    + ClusterIdentity.CHECK_FIRST + ". Then add --retire " + Shell.quote(String.join(",", topicsToRetire)));
         }
     }
 

@@ -125,12 +125,17 @@ final class CopyProbeTest extends TieredCluster {
     }
 
     @Test
-    void aFailedRequestStopsNothing() {
+    void aFailedRequestStopsTheRepairUnlessTheOperatorVouches() {
         shell.brokers.probeResults = partition -> {
             throw CommandException.kafka("no answer from the brokers", null);
         };
 
-        assertRepairedWithAWarning();
+        assertThat(repair(" --yes").exits(1).err()).contains("no answer from the brokers", "--trust-bucket");
+        assertThat(state(withoutRow)).isNull();
+        assertThat(repairLock().partitions()).isEmpty();
+
+        repair(" --yes --trust-bucket").exits(0);
+        assertThat(state(withoutRow)).isEqualTo(COPY_SEGMENT_FINISHED);
     }
 
     @Test

@@ -1,19 +1,31 @@
 package dev.shelfmark.tool.repair;
 
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.check.TieredCluster;
+import dev.shelfmark.tool.support.kafka.FetchProbe;
+import dev.shelfmark.tool.support.kafka.MemoryGroups;
+import dev.shelfmark.tool.Shell;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Advice to give up records deals with the consumer groups first, because they would skip intact records too. */
+/** Giving up offsets 100 to 199 must cost the consumer groups only those records. */
 final class GroupsFirstTest extends TieredCluster {
 
-    private static final String READ_UP = "once it has read up to";
-    private static final String NO_RESET = "auto.offset.reset=none";
+    private static final TopicPartition PARTITION = new TopicPartition(TOPIC, 7);
+    private static final String RETIRE = " --retire orders --yes";
+
+    private final MemoryGroups groups = shell.brokers.groups;
+    private final SegmentRecord lost = segment(100, 199);
 
     GroupsFirstTest(@TempDir Path directory) throws IOException {
         super(directory);
@@ -23,35 +35,137 @@ final class GroupsFirstTest extends TieredCluster {
         localStart(300);
     }
 
-    private static String unwrapped(String text) {
-        return text.replaceAll("\\s+", " ");
+    @Test
+    void aGroupFurtherBackKeepsTheRowButNotAStoppedGroupWaiting() {
+        row(lost);
+        groups.commit("nightly", PARTITION, 0);
+        groups.commit("billing", PARTITION, 100);
+
+        assertThat(repair(" --retire orders").exits(1).err()).contains("nightly is at offset 0 of orders-7");
+        assertThat(groups.offset("billing", PARTITION)).isEqualTo(100);
+
+        assertThat(repair(RETIRE).exits(1).err()).contains("Let nightly read up to", "--accept-skipping nightly");
+        assertThat(state(lost)).isEqualTo(COPY_SEGMENT_FINISHED);
+        assertThat(groups.offset("billing", PARTITION)).isEqualTo(200);
+
+        groups.commit("nightly", PARTITION, 100);
+        groups.onAwaitCommits = () -> assertThat(state(lost)).isEqualTo(COPY_SEGMENT_FINISHED);
+        assertThat(repair(RETIRE).exits(1).err()).contains("gave up offsets 100 to 199 of orders-7");
+        assertThat(state(lost)).isEqualTo(DELETE_SEGMENT_FINISHED);
+        assertThat(groups.offset("nightly", PARTITION)).isEqualTo(200);
     }
 
     @Test
-    void beforeARowIsRetired() {
-        row(segment(100, 199));
+    void theSameCommandMovesAnAcceptedGroupOnceItHasReachedTheGap() {
+        row(upload(lost, "indexes", "rsm-manifest"));
+        groups.commit("nightly", PARTITION, 0);
 
-        assertThat(unwrapped(check("").exits(1).err())).containsSubsequence(READ_UP, NO_RESET, "--retire");
-        assertThat(unwrapped(repair("").exits(1).err()))
-                .containsSubsequence("marked 'needs --retire'", "move the consumer groups", "--retire orders");
-        assertThat(unwrapped(repair(" --retire orders").exits(1).err()))
-                .containsSubsequence(READ_UP, NO_RESET, "--to-offset 200");
+        repair(RETIRE + " --accept-skipping nightly").exits(1);
+        assertThat(state(lost)).isEqualTo(DELETE_SEGMENT_FINISHED);
+        assertThat(groups.offset("nightly", PARTITION)).isZero();
+
+        groups.commit("nightly", PARTITION, 100);
+        repair(RETIRE).exits(1);
+        assertThat(groups.offset("nightly", PARTITION)).isEqualTo(200);
     }
 
     @Test
-    void beforeARecoveryRetiresARow() {
-        row(segment(100, 199));
-        shell.registered(ClusterState.RECOVERING);
+    void withoutAnOptionForThisTopicNoGroupIsMoved() {
+        row(lost);
+        groups.commit("billing", PARTITION, 100);
 
-        assertThat(unwrapped(repair(" --yes").exits(1).err()))
-                .containsSubsequence("tiered storage remains paused", NO_RESET, "--retire");
+        repair(" --yes").exits(1);
+        repair(" --yes --retire others").exits(1);
+        repair(" --yes" + LOSE).exits(1);
+
+        assertThat(groups.offset("billing", PARTITION)).isEqualTo(100);
     }
 
     @Test
-    void beforeARecoveryAcceptsAGap() {
-        shell.registered(ClusterState.RECOVERING);
+    void aSegmentThatTheLeaderServesIsNeverGivenUp() {
+        row(lost);
+        groups.commit("billing", PARTITION, 100);
+        shell.brokers.fetchResults = offset -> FetchProbe.Result.SERVED;
 
-        assertThat(unwrapped(repair(" --yes").exits(1).err()))
-                .containsSubsequence("tiered storage remains paused", NO_RESET, "--accept-data-loss");
+        assertThat(repair(RETIRE + " --trust-bucket").exits(1).err()).contains("still serves");
+
+        assertThat(state(lost)).isEqualTo(COPY_SEGMENT_FINISHED);
+        assertThat(groups.offset("billing", PARTITION)).isEqualTo(100);
+    }
+
+    @Test
+    void aLossThatTheLeaderDoesNotConfirmNeedsTheOperatorsWord() {
+        row(lost);
+        shell.brokers.fetchResults = offset -> FetchProbe.Result.UNKNOWN;
+
+        assertThat(repair(RETIRE).exits(1).err()).contains("--trust-bucket");
+        assertThat(state(lost)).isEqualTo(COPY_SEGMENT_FINISHED);
+
+        repair(RETIRE + " --trust-bucket").exits(1);
+        assertThat(state(lost)).isEqualTo(DELETE_SEGMENT_FINISHED);
+    }
+
+    @Test
+    void withoutBrokersNoSegmentOfAWorkingClusterIsGivenUp() {
+        row(lost);
+
+        assertThat(offline("repair" + RETIRE).exits(1).err()).contains("--bootstrap-server");
+
+        assertThat(state(lost)).isEqualTo(COPY_SEGMENT_FINISHED);
+    }
+
+    @Test
+    void theLeadersConfirmationReplacesTheWaitForAge() {
+        SegmentRecord young = row(at(Shell.NOW, segment(300, 399)));
+        whole(lost);
+        whole(at(Shell.NOW, segment(400, 499)));
+
+        assertThat(repair(RETIRE).exits(1).err()).contains("--topic orders --retire orders --age 0s");
+        assertThat(state(young)).isEqualTo(COPY_SEGMENT_FINISHED);
+
+        localStart(500);
+        assertThat(repair("").exits(1).err()).contains("add --retire orders");
+        repair(RETIRE).exits(1);
+        assertThat(state(young)).isEqualTo(DELETE_SEGMENT_FINISHED);
+    }
+
+    @Test
+    void aGroupIsNotMovedPastRecordsThatTheLeaderHasOnDisk() {
+        row(lost);
+        localStart(100);
+        groups.commit("billing", PARTITION, 100);
+
+        assertThat(repair(RETIRE).exits(1).err()).contains("must read up to offset 200");
+
+        assertThat(state(lost)).isEqualTo(COPY_SEGMENT_FINISHED);
+        assertThat(groups.offset("billing", PARTITION)).isEqualTo(100);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"THE_PARTITION", "THE_CLUSTER"})
+    void aRecoveryResumesOnlyWithTheAcceptedGroups(Paused paused) {
+        makeTheRepairPause(paused);
+        groups.commit("nightly", PARTITION, 0);
+        groups.commit("billing", PARTITION, 100);
+
+        assertThat(withoutPausing(() -> repair(" --yes" + LOSE)).exits(1).err()).contains("--accept-skipping nightly");
+
+        repair(" --yes" + LOSE + " --accept-skipping nightly").exits(0);
+        assertThat(state()).isEqualTo(ClusterState.READY);
+        assertThat(groups.offset("billing", PARTITION)).isEqualTo(200);
+    }
+
+    @Test
+    void aPausedLeaderNeedNotConfirmAndNoGroupIsMovedUnlessTheRecoverySucceeds() {
+        row(lost);
+        makeTheRepairPause(Paused.THE_CLUSTER);
+        shell.brokers.fetchResults = offset -> FetchProbe.Result.UNKNOWN;
+        groups.commit("billing", PARTITION, 100);
+
+        assertThat(repair(RETIRE).exits(1).err()).contains(LOSE);
+        assertThat(groups.offset("billing", PARTITION)).isEqualTo(100);
+
+        repair(RETIRE + LOSE).exits(0);
+        assertThat(groups.offset("billing", PARTITION)).isEqualTo(200);
     }
 }

@@ -103,7 +103,7 @@ final class PlainRepairTest extends TieredCluster {
         assertThat(state(ofCopy)).isNull();
         assertThat(live).map(this::state).containsOnly(COPY_SEGMENT_FINISHED);
 
-        repair(" --yes --retire orders").exits(0);
+        repair(" --yes --trust-bucket --retire orders").exits(0);
         assertThat(state(ofCopy)).as("once the operator has decided").isEqualTo(COPY_SEGMENT_FINISHED);
     }
 

@@ -72,14 +72,7 @@ final class RepairCommandTest extends TieredCluster {
         localStart(300);
 
         assertThat(repair(" --yes --retire others").exits(1).err())
-                .contains("1 x MISSING_OBJECT", "--retire orders")
-                .contains("kafka-consumer-groups.sh", "--topic orders:7 --reset-offsets --to-offset 200")
-                .containsIgnoringWhitespaces("look for the missing records on the followers' disks")
-                .contains("docs/guides/repair.md#move-consumers-past-a-gap")
-                .satisfies(
-                        advice -> assertThat(advice.lines().filter(line -> line.contains("--bootstrap-server BROKER")))
-                                .as("the commands for Kafka's tools")
-                                .hasSize(1));
+                .contains("1 x MISSING_OBJECT", "add --retire orders");
         repair(" --retire orders").exits(1);
         repair(" --retire orders --dry-run").exits(1);
         assertThat(repair(" --retire orders --dry-run --yes").exits(2).err()).contains("either --yes or --dry-run");
@@ -268,10 +261,10 @@ final class RepairCommandTest extends TieredCluster {
     }
 
     @Test
-    void youngSegmentWithoutObjectsIsReportedButNotRetired() {
+    void aYoungSegmentThatTheLeaderHasOnDiskIsReportedButNotRetired() {
         row(at(Shell.NOW.minusSeconds(60), segment(100, 199)));
         whole(at(Shell.NOW, segment(200, 299)));
-        localStart(300);
+        localStart(100);
 
         assertThat(check("").exits(1).terminal())
                 .contains("1 x MISSING_OBJECT")
@@ -398,7 +391,10 @@ final class RepairCommandTest extends TieredCluster {
         assertThat(state(newer)).isEqualTo(COPY_SEGMENT_FINISHED);
 
         upload(segment(200, 299));
-        assertThat(kinds()).as("it has a later upload").contains("MISSING_OBJECT");
+        assertThat(repair(" --yes --retire *").exits(1).err()).as("a running copy has later uploads too").contains("old copy");
+
+        whole(segment(300, 399));
+        assertThat(kinds()).as("it has the newest row's objects").contains("MISSING_OBJECT");
     }
 
     @Test

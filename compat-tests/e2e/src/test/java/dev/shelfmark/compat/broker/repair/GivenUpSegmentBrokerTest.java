@@ -1,11 +1,12 @@
 package dev.shelfmark.compat.broker.repair;
 
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
+import dev.shelfmark.compat.broker.FileTrees;
+import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.shelfmark.compat.broker.GuideShell;
 import dev.shelfmark.compat.broker.Kafka;
-import dev.shelfmark.compat.broker.KafkaDistribution;
 import dev.shelfmark.compat.broker.Ledger;
 import dev.shelfmark.compat.broker.TestCluster;
 import dev.shelfmark.compat.broker.TieredTopic;
@@ -36,11 +37,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Follows "Give up a damaged segment" of docs/guides/repair.md, and compares what consumer groups receive. */
+/**
+ * Gives up a lost segment by doing only what the last lines of {@code repair} advise, and compares what consumer groups
+ * receive.
+ */
 @Tag("long-commands")
 @Timeout(900)
 class GivenUpSegmentBrokerTest {
-    private static final String PAGE = "repair.md";
+    private static final String WORKERS = "workers";
     private static final String READ_ERROR = "Error occurred while reading the remote data";
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
@@ -53,44 +57,53 @@ class GivenUpSegmentBrokerTest {
     void noGroupSkipsAnIntactRecord() throws IOException {
         SkippedBackEnds.abortIfNamed("postgres");
         try (JdbcCatalogue catalogue = JdbcCatalogue.start();
-                TestCluster cluster = LostCluster.builder(catalogue).startAsNew(catalogue)) {
+                TestCluster cluster = LostCluster.builder(catalogue).brokerConfig("share.coordinator.state.topic.replication.factor", "1").brokerConfig("share.coordinator.state.topic.min.isr", "1").brokerConfig("share.coordinator.state.topic.num.partitions", "1").startAsNew(catalogue)) {
             Site site = new Site(catalogue, cluster);
             try (Group running = site.group("running", 0, Map.of());
                     Group lagging = site.group("lagging", 10, Map.of());
-                    Group forgotten = site.group("forgotten", 0, Map.of());
                     Group transactional = site.group(
                             "transactional",
                             0,
                             Map.of("isolation.level", "read_committed", "auto.offset.reset", "none"))) {
                 site.isStuckEarlier(transactional);
                 running.readUpTo(site.first());
-                forgotten.readUpTo(site.first());
-                assertThat(site.offsetsAsTheGuideShowsThem()).containsPattern("lagging +orders +0 +10 ");
+                running.commit();
+                site.startShareGroupAt(site.first());
 
-                site.moveAsTheGuideSays(running);
+                assertThat(site.repairWithALaggingBucket()).contains("the leader still serves offsets 0 to ");
+                assertThat(site.shelfmark("repair")).containsPattern("add --retire orders\\s*$");
+                List<String> guide = LostCluster.commands("Give up a damaged segment");
+                String preview = guide.get(0).substring("shelfmark ".length());
+                String apply = guide.get(1).substring("shelfmark ".length());
+                assertThat(site.shelfmark(preview))
+                        .contains("1. Stop running now", "2. Let lagging, transactional read up to");
+
+                // The waiting group goes on while the others still need the row.
+                running.stop();
+                assertThat(site.shelfmark(apply)).contains("1. Let lagging, transactional read up to");
                 running.readUpTo(site.end);
+                running.commit();
                 lagging.readUpTo(site.first());
-                site.moveAsTheGuideSays(lagging);
-                site.retireAsTheGuideSays();
+                lagging.stop();
+
+                // This group cannot get that far, so its operator has given it auto.offset.reset=none.
+                String accept = " --accept-skipping transactional";
+                assertThat(site.shelfmark(preview)).contains(accept);
+                assertThat(site.shelfmark(preview + accept)).containsPattern("next: add --yes .*\\s*$");
+                assertThat(site.shelfmark(apply + accept)).containsPattern("next: start the groups .*\\s*$");
 
                 lagging.readUpTo(site.end);
                 assertThat(running.received).isEqualTo(site.intactFrom(0));
                 assertThat(lagging.received).isEqualTo(site.intactFrom(10));
+                assertThat(site.startOfShareGroup()).isEqualTo(site.lost.endOffset() + 1);
 
                 // The group stops at the gap, but without the marker it has received aborted records too.
                 assertThatThrownBy(() -> transactional.readUpTo(site.end))
                         .isInstanceOf(OffsetOutOfRangeException.class);
-                site.moveAsTheGuideSays(transactional);
+                transactional.stop();
+                site.shelfmark(apply);
                 transactional.readUpTo(site.end);
                 assertThat(transactional.received).isEqualTo(site.intactFrom(0)).contains((long) ABORTED_FROM);
-
-                // This is why the order matters, and how a group that has jumped gets its records after all.
-                forgotten.readUpTo(site.end);
-                assertThat(forgotten.received).hasSize((int) site.first());
-                forgotten.stop();
-                site.move(forgotten);
-                forgotten.readUpTo(site.end);
-                assertThat(forgotten.received).isEqualTo(site.intactFrom(0));
             }
         }
     }
@@ -99,7 +112,6 @@ class GivenUpSegmentBrokerTest {
     private static final class Site {
         private final JdbcCatalogue catalogue;
         private final TestCluster cluster;
-        private final GuideShell shell;
         private final TieredTopic orders;
         private final SegmentRecord lost;
         private final long end;
@@ -107,8 +119,6 @@ class GivenUpSegmentBrokerTest {
         Site(JdbcCatalogue catalogue, TestCluster cluster) {
             this.catalogue = catalogue;
             this.cluster = cluster;
-            shell = new GuideShell(
-                    cluster, KafkaDistribution.locate(), cluster.directory().resolve("guide"));
             orders = cluster.create(TopicSpec.named("orders", 1));
             try (Ledger ledger = new Ledger(orders, 0)) {
                 ledger.write(ABORTED_FROM).abort(MARKER - ABORTED_FROM);
@@ -121,10 +131,14 @@ class GivenUpSegmentBrokerTest {
                     .filter(row -> row.endOffset() >= MARKER)
                     .min(Comparator.comparingLong(SegmentRecord::startOffset))
                     .orElseThrow();
-            DirectoryStorage bucket = new DirectoryStorage(cluster.remoteTier());
+            deleteObjects(cluster.remoteTier(), TextualId.of(lost.segmentId()) + ".log");
+        }
+
+        private static void deleteObjects(Path directory, String partOfKey) {
+            DirectoryStorage bucket = new DirectoryStorage(directory);
             bucket.list("orders-")
                     .map(StoredObject::key)
-                    .filter(key -> key.contains(TextualId.of(lost.segmentId())))
+                    .filter(key -> key.contains(partOfKey))
                     .toList()
                     .forEach(bucket::delete);
         }
@@ -153,31 +167,28 @@ class GivenUpSegmentBrokerTest {
             assertThat(transactional.received).isEmpty();
         }
 
-        String offsetsAsTheGuideShowsThem() throws IOException {
-            return shell.run(GuideShell.block(PAGE, "--all-groups"));
+        void startShareGroupAt(long offset) {
+            var offsets = Map.of(orders.partition(0), offset);
+            Kafka.answer(cluster.admin().alterShareGroupOffsets(WORKERS, offsets).all(), "creating the share group");
         }
 
-        void moveAsTheGuideSays(Group group) throws IOException {
-            group.stop();
-            assertThat(offsetsAsTheGuideShowsThem()).containsPattern(group.id + " +orders +0 +" + first() + " ");
-            move(group);
+        long startOfShareGroup() {
+            var answer = cluster.admin().listShareGroupOffsets(Map.of(WORKERS, new ListShareGroupOffsetsSpec()));
+            return Kafka.answer(answer.partitionsToOffsetInfo(WORKERS), "the share group's offsets").values()
+                    .iterator().next().startOffset();
         }
 
-        void move(Group group) throws IOException {
-            shell.run(GuideShell.block(PAGE, "--execute")
-                    .replace("GROUP", group.id)
-                    .replace("orders:7", "orders:0")
-                    .replace("15000", Long.toString(lost.endOffset() + 1)));
+        /** Runs the repair with a copy of the bucket that also lacks the first segment. */
+        String repairWithALaggingBucket() throws IOException {
+            Path copy = cluster.directory().resolve("lagging-bucket");
+            FileTrees.copy(cluster.remoteTier(), copy);
+            deleteObjects(copy, "/00000000000000000000-");
+            return shelfmark("repair --retire orders --yes --trust-bucket --bucket " + copy);
         }
 
-        void retireAsTheGuideSays() throws IOException {
-            for (String command : LostCluster.commands("Give up a damaged segment")) {
-                String arguments = command.substring("shelfmark ".length()) + " --age 0s";
-                assertThat(RecoveryBrokerTest.runAsOwner(catalogue, cluster, arguments)
-                                .exits(1)
-                                .output())
-                        .contains("--to-offset " + (lost.endOffset() + 1), "auto.offset.reset=none");
-            }
+        /** Every run exits with 1, because records cannot be read. */
+        String shelfmark(String arguments) {
+            return RecoveryBrokerTest.runAsOwner(catalogue, cluster, arguments).exits(1).output();
         }
     }
 
@@ -218,6 +229,11 @@ class GivenUpSegmentBrokerTest {
                 consumer.subscribe(List.of(topic.name()));
             }
             return consumer;
+        }
+
+        /** Saves the wait for the next automatic commit. */
+        void commit() {
+            start().commitSync();
         }
 
         /** The consumer commits its position, and leaves the group. */

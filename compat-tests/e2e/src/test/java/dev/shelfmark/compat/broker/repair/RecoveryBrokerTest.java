@@ -36,8 +36,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -58,7 +56,6 @@ public class RecoveryBrokerTest {
     /** The classes that Kafka's scripts start. */
     private static final Map<String, String> SCRIPTS = Map.of(
             "kafka-leader-election.sh", "org.apache.kafka.tools.LeaderElectionCommand",
-            "kafka-console-consumer.sh", "org.apache.kafka.tools.consumer.ConsoleConsumer",
             "kafka-topics.sh", "org.apache.kafka.tools.TopicCommand",
             "kafka-consumer-groups.sh", "org.apache.kafka.tools.consumer.group.ConsumerGroupCommand");
 
@@ -345,22 +342,18 @@ public class RecoveryBrokerTest {
             verify();
         }
 
-        /** Retires a segment whose objects are gone, and runs the command that {@code repair} prints for consumers. */
+        /** Retires a segment whose objects are gone, while a stopped group stands before it. */
         void loseASegment() throws IOException {
             SegmentRecord lost = liveRows(kept).get(1);
             objectsOf(kept).stream()
                     .filter(key -> key.contains(TextualId.of(lost.segmentId())))
                     .forEach(new DirectoryStorage(cluster.remoteTier())::delete);
 
-            String output = shelfmark("shelfmark repair --age 1m --retire kept --yes")
-                    .exits(1)
-                    .output();
-            Matcher printed =
-                    Pattern.compile("kafka-consumer-groups.sh .* kept:0 .*").matcher(output);
-            assertThat(printed.find()).as(output).isTrue();
-            assertThat(readAsTheGuideSays(lost.endOffset())).contains("OffsetOutOfRangeException");
-            assertThat(readAsTheGuideSays(lost.endOffset() + 1)).contains("Processed a total of 1 messages");
-            run(printed.group());
+            var atTheSegment = Map.of(kept.partition(0), new OffsetAndMetadata(lost.startOffset()));
+            Kafka.answer(cluster.admin().alterConsumerGroupOffsets("GROUP", atTheSegment).all(), "the group's commit");
+
+            assertThat(shelfmark("shelfmark repair --age 1m --retire kept --yes").exits(1).output())
+                    .contains("gave up offsets ");
 
             assertThat(Kafka.answer(
                                     cluster.admin()
@@ -371,12 +364,6 @@ public class RecoveryBrokerTest {
                     .map(OffsetAndMetadata::offset)
                     .containsExactly(lost.endOffset() + 1);
             keptRecords.verify(lost.endOffset() + 1, "read_committed");
-        }
-
-        private String readAsTheGuideSays(long offset) throws IOException {
-            return run(LostCluster.commands("Move consumers past a gap")
-                    .get(0)
-                    .replace("orders --partition 7 --offset 14999", "kept --partition 0 --offset " + offset));
         }
 
         /** Kills the broker when it is about to delete the objects of a new topic, and starts it again. */

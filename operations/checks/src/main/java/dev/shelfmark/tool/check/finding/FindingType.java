@@ -2,7 +2,6 @@ package dev.shelfmark.tool.check.finding;
 
 import dev.shelfmark.audit.status.NextSteps;
 import dev.shelfmark.tool.support.cluster.ClusterIdentity;
-import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.cluster.StaleOffsets;
 import java.util.List;
 import java.util.stream.Stream;
@@ -54,8 +53,8 @@ public enum FindingType {
                     + " reach the segment.",
             "First " + ClusterIdentity.CHECK_FIRST
                     + ". If the prefix is correct too, restore the objects from an earlier"
-                    + " version or a copy. As a last resort, " + Coverage.GROUPS_FIRST + ". Only then retire"
-                    + " the row, once it is older than --age, which leaves a gap or permanently moves the log start offset."),
+                    + " version or a copy. As a last resort, retire the row, which leaves a gap or permanently moves the"
+ + " log start offset. The repair takes the consumer groups past the segment first."),
     DAMAGED_SEGMENT(
             "A segment's objects are damaged or unreadable. Consumers that reach the segment may get"
                     + " stuck, skip records, or see aborted records.",

@@ -76,7 +76,7 @@ final class FinishedRowRules {
         if (snapshot.isPaused() && snapshot.isBelowLogStart(row)) {
             return Optional.of(expired(snapshot, row));
         }
-        if (snapshot.isInFlight(row) && snapshot.whyAbandoned(row).isEmpty()) {
+        if (snapshot.isInFlight(row) && snapshot.whyAbandoned(row).isEmpty() && !isLostForLeader(snapshot, row)) {
             return Optional.empty();
         }
         if (snapshot.isLost(row) && snapshot.whyAbandoned(row).isEmpty()) {
@@ -88,6 +88,13 @@ final class FinishedRowRules {
         }
         FindingCause cause = snapshot.isSuperseded(row) ? FindingCause.ABANDONED_ROW : FindingCause.ROW_OUTSIDE_LOG;
         return Optional.of(snapshot.finding(cause, row, whyOutside.get()).withAction(snapshot.retirementOf(row)));
+    }
+
+    /** Whether the leader has to read a lost segment from the bucket, so that a repair can ask it instead of waiting. */
+    private static boolean isLostForLeader(PartitionSnapshot snapshot, SegmentRecord row) {
+        return snapshot.isLost(row)
+                && snapshot.hasLeaderOffsets()
+                && row.startOffset() < Objects.requireNonNull(snapshot.tiered()).localStart();
     }
 
     private static Finding expired(PartitionSnapshot snapshot, SegmentRecord row) {

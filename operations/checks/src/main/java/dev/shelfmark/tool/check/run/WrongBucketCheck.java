@@ -217,12 +217,15 @@ public final class WrongBucketCheck {
     /**
      * Returns the candidates for the newest complete segment without a row. We take both the segment with the highest
      * key and the segment that was written last, because only some layouts have the offset in their keys.
+     *
+     * <p>Without brokers, such a segment suggests that the catalogue is merely older than the bucket, and that its lost
+     * segments have expired. With brokers, we know that they have not, and a running copy has newer uploads too.
      */
     private static List<SegmentObjects> newestWithoutRow(PartitionSnapshot snapshot) {
         List<SegmentObjects> withoutRow = Objects.requireNonNull(snapshot.objects()).values().stream()
                 .filter(segment -> segment.complete() && snapshot.rows().find(segment.id()) == null)
                 .toList();
-        if (snapshot.topic().existence() == TopicExistence.UNKNOWN || withoutRow.isEmpty()) {
+        if (snapshot.topic().existence() != TopicExistence.ASSUMED || withoutRow.isEmpty()) {
             return List.of();
         }
         return List.of(

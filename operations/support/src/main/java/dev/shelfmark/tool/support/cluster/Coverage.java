@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.support.cluster;
 
+import dev.shelfmark.tool.support.groups.Loss;
 import dev.shelfmark.catalogue.CatalogueListener;
 import dev.shelfmark.catalogue.CatalogueSettings;
 import dev.shelfmark.catalogue.SegmentCatalogue;
@@ -104,6 +105,24 @@ public final class Coverage {
     /** Returns all offsets that brokers consider tiered, as the gaps that an empty catalogue would have. */
     public static List<Gap> allTiered(Brokers brokers) {
         return find(brokers, brokers.tieredOffsets(all -> true), key -> Collections.emptyIterator());
+    }
+
+    /** Returns what consumers lose if the gaps are given up. Leaves out the partitions that have been deleted since. */
+    public static List<Loss> losses(List<Gap> gaps, Brokers brokers) {
+        Set<TopicPartition> partitions =
+                gaps.stream().map(gap -> gap.partition().topicPartition()).collect(Collectors.toSet());
+        Map<TopicPartition, LogRange> logs = partitions.isEmpty() ? Map.of() : brokers.logRanges(partitions);
+        List<Loss> losses = new ArrayList<>();
+        for (Gap gap : gaps) {
+            TopicPartition partition = gap.partition().topicPartition();
+            LogRange log = logs.get(partition);
+            if (log != null) {
+                losses.add(gap.position() == Position.LOCAL
+                        ? Loss.ofReadableRecords(partition, log.start(), gap.end())
+                        : new Loss(partition, log.start(), gap.start(), gap.end()));
+            }
+        }
+        return losses;
     }
 
     /** Describes gaps in a few words, such as "orders-0 (offsets 0 to 99) and 3 more". */

@@ -206,16 +206,15 @@ public final class GroupGuard {
                 .collect(Collectors.joining(" "));
         messages.line("If a group is no longer used, or has auto.offset.reset=none, accept it with this option:");
         messages.line("    " + EscapingWriter.oneLine(options));
-        String steps = survey.listing()
+        String message = "groups could skip intact records up to the end of the log, so no offsets were given up";
+        return survey.listing()
                 .whyIncomplete()
                 .filter(why -> !option.acceptsAll())
-                .map(why -> "The command may not see every group, because " + why)
-                .orElseGet(() -> steps(survey, atRisk, canRead));
-        return CommandException.refused(
-                "groups could skip intact records up to the end of the log, so no offsets were given up. " + steps);
+                .map(why -> CommandException.refused(message + ". The command may not see every group, because " + why))
+                .orElseGet(() -> CommandException.refused(message).withSteps(steps(survey, atRisk, canRead)));
     }
 
-    private static String steps(Survey survey, Set<String> atRisk, boolean canRead) {
+    private static List<String> steps(Survey survey, Set<String> atRisk, boolean canRead) {
         List<String> steps = new ArrayList<>();
         List<String> hidden =
                 survey.listing().hidden().stream().filter(atRisk::contains).toList();
@@ -224,7 +223,7 @@ public final class GroupGuard {
         }
         Set<String> waiting = names(survey, atRisk, exposure -> exposure.hasReachedLoss() && !exposure.isMovable());
         if (!waiting.isEmpty()) {
-            steps.add("Stop " + Formats.some(waiting) + " now, because a consumer that waits for a lost segment floods"
+            steps.add("Stop " + Formats.some(waiting) + " now. A consumer that waits for a lost segment also floods"
                     + " the leader's log");
         }
         Set<String> beforeTwo = names(survey, atRisk, exposure -> exposure.isMovable() && !exposure.isCuredByMove());
@@ -242,11 +241,7 @@ public final class GroupGuard {
             again += ", with the option above";
         }
         steps.add(again);
-        StringBuilder numbered = new StringBuilder();
-        for (int i = 0; i < steps.size(); i++) {
-            numbered.append(i == 0 ? "" : ". ").append(i + 1).append(") ").append(steps.get(i));
-        }
-        return numbered.toString();
+        return steps.stream().map(step -> EscapingWriter.oneLine(step) + ".").toList();
     }
 
     private static Set<String> names(Survey survey, Set<String> atRisk, Predicate<Exposure> wanted) {

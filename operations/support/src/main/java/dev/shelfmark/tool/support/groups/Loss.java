@@ -18,4 +18,9 @@ public record Loss(TopicPartition partition, long logStart, long start, long end
     public static Loss ofReadableRecords(TopicPartition partition, long logStart, long end) {
         return new Loss(partition, logStart, end, end);
     }
+
+    @Override
+    public String toString() {
+        return "offsets " + start + " to " + (end - 1) + " of " + partition;
+    }
 }

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.support.groups;
 
+import dev.shelfmark.tool.support.failure.CommandException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -29,7 +30,7 @@ final class GroupGuardTest {
     }
 
     private void isRefused(String advice) {
-        assertThatThrownBy(this::giveUp).hasMessageContaining(advice);
+        assertThatThrownBy(this::giveUp).isInstanceOfSatisfying(CommandException.class, e -> assertThat(e.getMessage() + e.steps()).contains(advice));
         assertThat(isGivenUp).isFalse();
     }
 
@@ -57,7 +58,7 @@ final class GroupGuardTest {
         groups.commit("night job, old", ORDERS, 99);
         groups.commit("waiting", ORDERS, 100);
 
-        isRefused("1) Let night job, old read up to");
+        isRefused("Let night job, old read up to");
         assertThat(groups.offset("waiting", ORDERS)).isEqualTo(100);
         assertThat(lines).contains("    --accept-skipping 'night job, old'");
 
@@ -71,7 +72,7 @@ final class GroupGuardTest {
         groups.commit("billing", ORDERS, 100);
         groups.running.add("billing");
 
-        isRefused("1) Stop billing");
+        isRefused("Stop billing");
     }
 
     @Test
@@ -79,7 +80,7 @@ final class GroupGuardTest {
         groups.commit("assigned", ORDERS, 100);
         groups.onAwaitCommits = () -> groups.commit("assigned", ORDERS, groups.offset("assigned", ORDERS) + 1);
 
-        isRefused("1) Stop assigned");
+        isRefused("Stop assigned");
         assertThat(groups.offset("assigned", ORDERS)).isEqualTo(101);
     }
 
@@ -88,7 +89,7 @@ final class GroupGuardTest {
         groups.commit("assigned", ORDERS, 100);
         groups.onAwaitCommits = () -> groups.commit("assigned", ORDERS, 100);
 
-        isRefused("1) Stop assigned");
+        isRefused("Stop assigned");
     }
 
     @Test
@@ -99,7 +100,20 @@ final class GroupGuardTest {
         guard().moveStoppedGroups(losses);
 
         assertThat(groups.offset("billing", ORDERS)).isEqualTo(300);
-        isRefused("1) Let billing read up to");
+        isRefused("Let billing read up to");
+    }
+
+    @Test
+    void aGroupBeforeTwoLossesIsMovedPastTheFirstSoThatItCanReachTheSecond() {
+        losses.add(new Loss(ORDERS, 10, 300, 400));
+        groups.commit("billing", ORDERS, 100);
+
+        isRefused("Let billing read up to");
+        assertThat(groups.offset("billing", ORDERS)).isEqualTo(200);
+
+        groups.commit("billing", ORDERS, 300);
+        assertThat(giveUp()).isTrue();
+        assertThat(groups.offset("billing", ORDERS)).isEqualTo(400);
     }
 
     @Test
