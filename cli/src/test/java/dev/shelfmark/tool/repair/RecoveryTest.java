@@ -329,8 +329,7 @@ final class RecoveryTest extends TieredCluster {
     void unprovedCoverageKeepsTheCataloguePaused() {
         upload(segment(0, 99));
         localStart(150);
-        assertThat(repair(" --yes").exits(1).err())
-                .contains("1 x GAP", "rather than a copy", LOSE);
+        assertThat(repair(" --yes").exits(1).err()).contains("1 x GAP", "rather than a copy", LOSE);
 
         localStart(100);
         upload(AuditFixture.of(shell.store(), "secret", 0), segment(0, 99));

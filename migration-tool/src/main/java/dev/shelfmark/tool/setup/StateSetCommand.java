@@ -1,8 +1,5 @@
 package dev.shelfmark.tool.setup;
 
-import dev.shelfmark.tool.support.groups.SkipOption;
-import dev.shelfmark.tool.support.groups.GroupGuard;
-import dev.shelfmark.tool.support.groups.Loss;
 import dev.shelfmark.audit.status.ClusterStatus;
 import dev.shelfmark.audit.status.StateMeaning;
 import dev.shelfmark.store.cluster.BrokerRegistration;
@@ -17,6 +14,9 @@ import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.cluster.Expiry;
 import dev.shelfmark.tool.support.cluster.SharedTopics;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.groups.GroupGuard;
+import dev.shelfmark.tool.support.groups.Loss;
+import dev.shelfmark.tool.support.groups.SkipOption;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.util.List;
 import java.util.Set;

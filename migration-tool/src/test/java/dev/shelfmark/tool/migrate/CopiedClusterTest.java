@@ -286,7 +286,8 @@ class CopiedClusterTest extends MigratingCluster {
 
         assertThat(run("rollback --dry-run --output json").exits(0).values("kind"))
                 .containsExactlyInAnyOrder("TOPIC_NOT_REPLICATED", "NOT_IN_BRIDGE_MODE", "NOT_TRIED");
-        assertThat(run("repair --retire *").exits(1).err()).contains("hides its settings from this login", "--trust-bucket");
+        assertThat(run("repair --retire *").exits(1).err())
+                .contains("hides its settings from this login", "--trust-bucket");
         assertThat(run("repair --retire * --trust-bucket").err()).contains("would repair");
     }
 

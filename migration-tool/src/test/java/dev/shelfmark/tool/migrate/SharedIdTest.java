@@ -242,7 +242,8 @@ class SharedIdTest extends MigratingCluster {
 
         migrate("--metadata-topic-partitions", "3").exits(0);
         migrate().exits(0);
-        shell.runConfigured("repair --yes --age 0s --retire * --trust-bucket" + BROKERS).exits(0);
+        shell.runConfigured("repair --yes --age 0s --retire * --trust-bucket" + BROKERS)
+                .exits(0);
 
         assertThat(marked()).hasSize(3);
         assertThat(partitions()).allMatch(partition -> partition.liveSegments() == 0);

@@ -205,7 +205,8 @@ public final class FindingsTable implements AutoCloseable {
         }
         if (!resets.isEmpty()) {
             messages.line("If a gap cannot be filled, make sure that a real consumer fails there, and look for the"
-                    + " missing records on the followers' disks, which this command cannot see. Then " + Coverage.GROUPS_FIRST
+                    + " missing records on the followers' disks, which this command cannot see. Then "
+                    + Coverage.GROUPS_FIRST
                     + ". These commands move a group (--wide shows all of them):");
             resets.forEach(command -> messages.line("    " + command));
         }

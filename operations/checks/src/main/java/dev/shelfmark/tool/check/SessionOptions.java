@@ -43,8 +43,9 @@ public final class SessionOptions {
 
     @Option(
             names = "--trust-bucket",
-            description = "Continue even if the bucket appears to be the wrong one or an old copy, or if the brokers cannot" + " confirm what it shows. First "
-                    + ClusterIdentity.CHECK_FIRST + ".")
+            description =
+                    "Continue even if the bucket appears to be the wrong one or an old copy, or if the brokers cannot"
+                            + " confirm what it shows. First " + ClusterIdentity.CHECK_FIRST + ".")
     boolean trustBucket;
 
     @Option(

@@ -1,19 +1,17 @@
 package dev.shelfmark.tool.clean;
 
-import dev.shelfmark.tool.support.cli.BoundedLines;
-import java.util.Optional;
-import java.io.InputStream;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.MappingIterator;
 import com.google.common.hash.Hashing;
 import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.storage.bucket.StoredObject;
 import dev.shelfmark.tool.storage.bucket.StoredSegment;
+import dev.shelfmark.tool.support.cli.BoundedLines;
 import dev.shelfmark.tool.support.console.Json;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.FileErrors;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,6 +19,7 @@ import java.nio.file.Path;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
@@ -78,10 +77,13 @@ record CleanPlan(OutputStream out) {
     static Predicate<Finding> approvedBy(Path saved) {
         LongStream.Builder lines = LongStream.builder();
         try (InputStream in = Files.newInputStream(saved)) {
-            BoundedLines.forEach(in, (line, number) -> lines.add(parse(line, number, saved).fingerprint()));
+            BoundedLines.forEach(
+                    in, (line, number) -> lines.add(parse(line, number, saved).fingerprint()));
         } catch (IOException e) {
             throw CommandException.usage(
-                    "cannot read the plan " + saved + ": " + FileErrors.reason(e) + "; run the command without --yes first", e);
+                    "cannot read the plan " + saved + ": " + FileErrors.reason(e)
+                            + "; run the command without --yes first",
+                    e);
         }
         long[] approved = lines.build().sorted().toArray();
         return finding -> Arrays.binarySearch(approved, Item.of(finding).fingerprint()) >= 0;

@@ -17,7 +17,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Recognises brokers that work with another catalogue, as those of a copy do. A repair would add their uploads to this
@@ -81,10 +80,10 @@ record CopyProbe(CheckSession session, ConsistencyChecker checker, Brokers broke
             isAnyRefused |= probe.isError();
         }
         if (!logs.isEmpty() && !isAnyRefused) {
-            session.progress().warning("the command cannot tell these brokers from those of a copy: no leader was seen"
- + " to stop its tiered reads for this repair");
+            session.progress()
+                    .warning("the command cannot tell these brokers from those of a copy: no leader was seen"
+                            + " to stop its tiered reads for this repair");
         }
         return Optional.empty();
     }
-
 }

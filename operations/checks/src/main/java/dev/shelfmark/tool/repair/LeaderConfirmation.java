@@ -1,12 +1,11 @@
 package dev.shelfmark.tool.repair;
 
-import dev.shelfmark.tool.support.groups.Loss;
 import dev.shelfmark.tool.support.cluster.ClusterIdentity;
+import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.FetchProbe;
 import java.util.List;
-import org.apache.kafka.common.TopicIdPartition;
 
 /**
  * Asks a leader whether offsets are really lost. The command may have been given a lagging copy of the bucket, whereas
@@ -23,15 +22,16 @@ record LeaderConfirmation(Brokers brokers, boolean trustsBucket) {
      * @param mustAnswer false while the partition's tiered storage is paused, so that the leader fails every remote read
      * @throws CommandException if the leader must answer, but confirms nothing
      */
-    boolean isLost(TopicIdPartition partition, Loss loss, boolean mustAnswer) {
-        List<FetchProbe> answers = List.of(brokers.fetch(partition, loss.start()), brokers.fetch(partition, loss.end() - 1));
+    boolean isLost(Coverage.Gap gap, boolean mustAnswer) {
+        List<FetchProbe> answers =
+                List.of(brokers.fetch(gap.partition(), gap.start()), brokers.fetch(gap.partition(), gap.last()));
         if (answers.stream().anyMatch(answer -> answer.result() == FetchProbe.Result.SERVED)) {
             return false;
         }
         for (FetchProbe answer : answers) {
             if (answer.result() == FetchProbe.Result.UNKNOWN && mustAnswer && !trustsBucket) {
                 throw CommandException.refused("the leader has not confirmed the loss of "
-                                + loss + ", so nothing was changed. The reason is that "
+                                + gap + ", so nothing was changed. The reason is that "
                                 + answer.detail())
                         .withSteps(List.of(
                                 "If the leader cannot be asked, " + ClusterIdentity.CHECK_FIRST
@@ -43,13 +43,12 @@ record LeaderConfirmation(Brokers brokers, boolean trustsBucket) {
     }
 
     /** Returns the error for a segment that seems to be lost, but that the leader serves. */
-    static CommandException stillServed(Loss loss) {
-        return CommandException.refused("the leader still serves " + loss
+    static CommandException stillServed(Coverage.Gap gap) {
+        return CommandException.refused("the leader still serves " + gap
                         + ", although this bucket lacks their objects, so nothing was changed")
                 .withSteps(List.of(
                         "If the objects were deleted only just now, the storage plugin may have cached them. Copy the"
                                 + " records to another topic while you can, and then move the leader.",
                         "Otherwise, run the command again with the bucket and the prefix that the brokers use."));
     }
-
 }

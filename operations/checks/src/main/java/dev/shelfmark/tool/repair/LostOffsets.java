@@ -1,8 +1,7 @@
 package dev.shelfmark.tool.repair;
 
-import dev.shelfmark.tool.check.run.BucketIndex;
-import com.google.common.collect.RangeSet;
 import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionKey;
@@ -10,15 +9,17 @@ import dev.shelfmark.tool.check.CheckSession;
 import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.rules.GapRules;
+import dev.shelfmark.tool.check.run.BucketIndex;
 import dev.shelfmark.tool.check.run.CheckScope;
 import dev.shelfmark.tool.check.run.ConsistencyChecker;
 import dev.shelfmark.tool.check.snapshot.CatalogueMode;
 import dev.shelfmark.tool.repair.RepairPolicy.Permission;
+import dev.shelfmark.tool.support.cluster.Coverage;
+import dev.shelfmark.tool.support.cluster.Coverage.Position;
 import dev.shelfmark.tool.support.groups.GroupGuard;
 import dev.shelfmark.tool.support.groups.Loss;
 import dev.shelfmark.tool.support.groups.SkipOption;
 import dev.shelfmark.tool.support.kafka.Brokers;
-import dev.shelfmark.tool.support.kafka.LogRange;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -28,7 +29,6 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,13 +70,14 @@ final class LostOffsets {
     /** Finds what the repair would give up, and has the leaders confirm it. Call this first. */
     void examine(List<CheckScope> scopes) {
         for (CheckScope scope : scopes) {
-            for (Gap gap : find(scope)) {
-                boolean isPaused = !checker.isInUse() || isQuarantined(gap.key());
-                if (isConfirmed(gap, !isPaused)) {
-                    List<Loss> unpaused = scope.mode() == CatalogueMode.IN_USE ? inUse : toBeLocked;
-                    (isPaused ? paused : unpaused).add(gap.loss());
-                }
-            }
+            Map<Boolean, List<Coverage.Gap>> byPause = find(scope).stream()
+                    .filter(this::isConfirmed)
+                    .map(GivenUp::gap)
+                    .collect(Collectors.partitioningBy(this::isPaused));
+            byPause.forEach((isPaused, gaps) -> {
+                List<Loss> unpaused = scope.mode() == CatalogueMode.IN_USE ? inUse : toBeLocked;
+                (isPaused ? paused : unpaused).addAll(lossesOf(gaps));
+            });
         }
     }
 
@@ -110,7 +111,7 @@ final class LostOffsets {
     /** Takes the groups past the gaps that remain in locked or paused partitions, whose rows have been repaired. */
     void beforeResuming(CheckScope scope) {
         if (guard != null) {
-            pass(guard, find(scope).stream().map(Gap::loss).toList());
+            pass(guard, lossesOf(find(scope).stream().map(GivenUp::gap).toList()));
         }
     }
 
@@ -151,14 +152,13 @@ final class LostOffsets {
      *
      * @param hasRow whether the gap only arises because a row is retired
      */
-    private record Gap(PartitionKey key, TopicIdPartition partition, Loss loss, boolean hasRow) {}
+    private record GivenUp(Coverage.Gap gap, boolean hasRow) {}
 
-    private List<Gap> find(CheckScope scope) {
+    private List<GivenUp> find(CheckScope scope) {
         if (policy.retirableTopics().isEmpty() && !policy.permits(Permission.ACCEPT_DATA_LOSS)) {
             return List.of();
         }
-        List<Finding> gaps = new ArrayList<>();
-        Set<Finding> withRow = new HashSet<>();
+        List<GivenUp> gaps = new ArrayList<>();
         checker.checkPartitions(scope, findings -> {
             List<Finding> retired = findings.stream()
                     .filter(finding -> finding.cause() == FindingCause.ROW_WITHOUT_OBJECT && policy.retires(finding))
@@ -171,13 +171,10 @@ final class LostOffsets {
             }
             RangeSet<Long> ofRetired = offsets(retired, all -> true);
             for (Finding gap : givenUp(findings, ofRetired)) {
-                gaps.add(gap);
-                if (ofRetired.intersects(GapRules.offsetsOf(gap))) {
-                    withRow.add(gap);
-                }
+                gaps.add(new GivenUp(gapOf(gap), ofRetired.intersects(GapRules.offsetsOf(gap))));
             }
         });
-        return guard == null || gaps.isEmpty() ? List.of() : inLogs(gaps, withRow);
+        return guard == null ? List.of() : gaps;
     }
 
     /** Returns those of a partition's gaps that the operator gives up. */
@@ -194,7 +191,8 @@ final class LostOffsets {
         return findings.stream()
                 .filter(finding -> finding.cause() == FindingCause.GAP || finding.cause() == FindingCause.ONLY_LOCAL)
                 .filter(gap -> policy.permits(Permission.ACCEPT_DATA_LOSS)
-                        || ofRetired.intersects(GapRules.offsetsOf(gap)) || (policy.isRetirable(gap.place()) && isListed))
+                        || ofRetired.intersects(GapRules.offsetsOf(gap))
+                        || (policy.isRetirable(gap.place()) && isListed))
                 .filter(gap -> !kept.intersects(GapRules.offsetsOf(gap)))
                 .toList();
     }
@@ -204,49 +202,39 @@ final class LostOffsets {
                 findings.stream().filter(wanted).map(GapRules::offsetsOf).toList());
     }
 
-    private List<Gap> inLogs(List<Finding> findings, Set<Finding> withRow) {
-        Map<TopicPartition, LogRange> logs = brokers()
-                .logRanges(findings.stream()
-                        .map(gap -> partitionOf(gap).topicPartition())
-                        .collect(Collectors.toSet()));
-        List<Gap> gaps = new ArrayList<>();
-        for (Finding finding : findings) {
-            TopicIdPartition partition = partitionOf(finding);
-            LogRange log = logs.get(partition.topicPartition());
-            Range<Long> range = GapRules.offsetsOf(finding);
-            if (log != null) {
-                Loss loss = finding.cause() == FindingCause.ONLY_LOCAL
-                        ? Loss.ofReadableRecords(partition.topicPartition(), log.start(), range.upperEndpoint())
-                        : new Loss(
-                                partition.topicPartition(), log.start(), range.lowerEndpoint(), range.upperEndpoint());
-                gaps.add(new Gap(finding.place().key(), partition, loss, withRow.contains(finding)));
-            }
-        }
-        return gaps;
+    private static Coverage.Gap gapOf(Finding finding) {
+        PartitionKey key = finding.place().key();
+        Range<Long> range = GapRules.offsetsOf(finding);
+        return new Coverage.Gap(
+                new TopicIdPartition(
+                        KafkaMapping.uuid(key.topicId()),
+                        key.partition(),
+                        finding.place().topic()),
+                range.lowerEndpoint(),
+                range.upperEndpoint(),
+                finding.cause() == FindingCause.ONLY_LOCAL ? Position.LOCAL : Position.BETWEEN_SEGMENTS);
+    }
+
+    private List<Loss> lossesOf(List<Coverage.Gap> gaps) {
+        return gaps.isEmpty() ? List.of() : Coverage.losses(gaps, brokers());
     }
 
     /** A leader may serve a gap that has no row, for example in a topic that was once compacted. Groups get past it. */
-    private boolean isConfirmed(Gap gap, boolean mustAnswer) {
-        Loss loss = gap.loss();
-        if (loss.start() == loss.end()
-                || new LeaderConfirmation(brokers(), session.trustsBucket())
-                        .isLost(gap.partition(), loss, mustAnswer)) {
+    private boolean isConfirmed(GivenUp givenUp) {
+        Coverage.Gap gap = givenUp.gap();
+        if (gap.position() == Position.LOCAL
+                || new LeaderConfirmation(brokers(), session.trustsBucket()).isLost(gap, !isPaused(gap))) {
             return true;
         }
-        if (gap.hasRow()) {
-            throw LeaderConfirmation.stillServed(loss);
+        if (givenUp.hasRow()) {
+            throw LeaderConfirmation.stillServed(gap);
         }
         return false;
     }
 
-    private boolean isQuarantined(PartitionKey key) {
-        return !checker.topics().quarantinesOf(key).isEmpty();
-    }
-
-    private static TopicIdPartition partitionOf(Finding finding) {
-        PartitionKey key = finding.place().key();
-        return new TopicIdPartition(
-                KafkaMapping.uuid(key.topicId()), key.partition(), finding.place().topic());
+    private boolean isPaused(Coverage.Gap gap) {
+        PartitionKey key = KafkaMapping.key(checker.clusterId(), gap.partition());
+        return !checker.isInUse() || !checker.topics().quarantinesOf(key).isEmpty();
     }
 
     private Brokers brokers() {

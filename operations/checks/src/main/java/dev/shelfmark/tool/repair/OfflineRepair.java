@@ -261,8 +261,8 @@ record OfflineRepair(
 
     private RepairPlan repairRows(Recovery recovery, Set<PartitionKey> leaderless) {
         RepairExecutor executor = new RepairExecutor(session.store().store(), recovery::check);
-        RepairPlan plan =
-                RepairRun.applying(session, checker, policy, executor, lostOffsets).runOnce(CheckScope.pausedExcept(leaderless));
+        RepairPlan plan = RepairRun.applying(session, checker, policy, executor, lostOffsets)
+                .runOnce(CheckScope.pausedExcept(leaderless));
         Optional<String> why = reasonToStayPaused(plan, leaderless);
         if (why.isPresent()) {
             throw staysPaused(why.get());

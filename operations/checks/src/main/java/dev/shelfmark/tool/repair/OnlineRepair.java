@@ -1,14 +1,15 @@
 package dev.shelfmark.tool.repair;
 
-import java.util.List;
 import dev.shelfmark.tool.check.CheckSession;
 import dev.shelfmark.tool.check.run.CheckScope;
 import dev.shelfmark.tool.check.run.ConsistencyChecker;
 import dev.shelfmark.tool.check.snapshot.CatalogueMode;
 import dev.shelfmark.tool.support.failure.ExitCode;
+import java.util.List;
 
 /** Repairs a catalogue that has lost nothing, while brokers keep using it. */
-record OnlineRepair(CheckSession session, ConsistencyChecker checker, RepairPolicy policy, LostOffsets lostOffsets) implements Repair {
+record OnlineRepair(CheckSession session, ConsistencyChecker checker, RepairPolicy policy, LostOffsets lostOffsets)
+        implements Repair {
 
     @Override
     public List<CheckScope> scopes() {
@@ -25,8 +26,8 @@ record OnlineRepair(CheckSession session, ConsistencyChecker checker, RepairPoli
     @Override
     public ExitCode apply() {
         RepairExecutor executor = new RepairExecutor(session.store().store(), checker::requireReady);
-        RepairPlan plan =
-                RepairRun.applying(session, checker, policy, executor, lostOffsets).runOnce(CheckScope.all(CatalogueMode.IN_USE));
+        RepairPlan plan = RepairRun.applying(session, checker, policy, executor, lostOffsets)
+                .runOnce(CheckScope.all(CatalogueMode.IN_USE));
         new SummaryRemoval(session, checker).apply();
         return exitCode(plan);
     }

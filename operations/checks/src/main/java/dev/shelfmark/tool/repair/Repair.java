@@ -1,8 +1,8 @@
 package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.tool.check.run.CheckScope;
-import java.util.List;
 import dev.shelfmark.tool.support.failure.ExitCode;
+import java.util.List;
 
 /** A way to repair a cluster's catalogue. {@link RepairPlanner} chooses one. */
 interface Repair {

@@ -1,7 +1,5 @@
 package dev.shelfmark.tool.repair;
 
-import java.util.Optional;
-import dev.shelfmark.tool.support.groups.SkipOption;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.check.CheckSession;
 import dev.shelfmark.tool.check.SessionOptions;
@@ -14,11 +12,13 @@ import dev.shelfmark.tool.support.cluster.ClusterIdentity;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
+import dev.shelfmark.tool.support.groups.SkipOption;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -66,7 +66,8 @@ public final class RepairCommand extends ToolCommand {
             description = "Retire the finished rows of these topics (names, patterns or ids) if their objects are"
                     + " lost, their topic is deleted or no longer tiered, or their records are not in the log."
                     + " For a lost segment, the command first asks the leader, and moves the stopped consumer groups"
- + " past the gap. Kafka may then move the log start offset permanently, so first " + ClusterIdentity.CHECK_FIRST + ".")
+                    + " past the gap. Kafka may then move the log start offset permanently, so first "
+                    + ClusterIdentity.CHECK_FIRST + ".")
     private List<String> retire = new ArrayList<>();
 
     @Option(
@@ -116,11 +117,13 @@ public final class RepairCommand extends ToolCommand {
             session.listBucket(checker, depth);
             warnIfObjectsMayBeForeign(session, checker);
             LostOffsets lostOffsets = new LostOffsets(session, checker, policy, skipping);
-            Repair repair = new RepairPlanner(session, checker, policy, lostOffsets, brokerWait, unknownTopics).choose();
+            Repair repair =
+                    new RepairPlanner(session, checker, policy, lostOffsets, brokerWait, unknownTopics).choose();
             // This comes after the refusals that have proof of a copy, because it offers a way on.
             whyCopyMayGoUnnoticed.filter(why -> !session.trustsBucket()).ifPresent(why -> {
-                throw CommandException.refused("nothing was changed, because " + why).withSteps(List.of(
- "If you cannot remove the cause, " + ClusterIdentity.CHECK_FIRST + ", and add --trust-bucket."));
+                throw CommandException.refused("nothing was changed, because " + why)
+                        .withSteps(List.of("If you cannot remove the cause, " + ClusterIdentity.CHECK_FIRST
+                                + ", and add --trust-bucket."));
             });
             lostOffsets.examine(repair.scopes());
             exitWith((confirmation.isGiven() ? apply(repair, lostOffsets) : preview(repair, lostOffsets)).code());
@@ -206,7 +209,8 @@ public final class RepairCommand extends ToolCommand {
             throw CommandException.usage("--rewrite needs --bucket");
         }
         if ((acceptDataLoss != null || unknownTopics) && options.bucket.hasInventory()) {
-            throw CommandException.usage("an inventory lacks the newest segments, whose records would be given up, so leave out --inventory");
+            throw CommandException.usage(
+                    "an inventory lacks the newest segments, whose records would be given up, so leave out --inventory");
         }
         if (unknownTopics && options.brokers.connection().isPresent()) {
             throw CommandException.usage("--unknown-topics is only for a recovery without brokers, so leave it out");

@@ -11,8 +11,8 @@ import dev.shelfmark.tool.check.run.ConsistencyChecker;
 import dev.shelfmark.tool.check.snapshot.KnownTopic;
 import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import dev.shelfmark.tool.support.cluster.ClusterIdentity;
-import dev.shelfmark.tool.support.console.Shell;
 import dev.shelfmark.tool.support.cluster.StaleOffsets;
+import dev.shelfmark.tool.support.console.Shell;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -68,7 +68,7 @@ record RepairPlan(
             return Optional.of(
                     "consumers would get stuck at segments that they cannot read. First " + ClusterIdentity.CHECK_FIRST
                             + ". Then restore the missing objects or disks. To give up their records instead, add --retire "
- + Shell.quote(topicsToRetire.isEmpty() ? "TOPIC" : String.join(",", topicsToRetire)));
+                            + Shell.quote(topicsToRetire.isEmpty() ? "TOPIC" : String.join(",", topicsToRetire)));
         }
         if (summary.omitted(Unexamined.PARTITIONS)) {
             return Optional.of(omissions);
@@ -85,7 +85,8 @@ record RepairPlan(
         if (policy.permits(Permission.ACCEPT_DATA_LOSS)) {
             return Optional.empty();
         }
-        String howToAccept = ". To accept the permanent loss of the missing records, add --accept-data-loss " + checker.clusterId();
+        String howToAccept =
+                ". To accept the permanent loss of the missing records, add --accept-data-loss " + checker.clusterId();
         // An incomplete listing only matters if records are missing, because it may have overlooked their objects.
         if (summary.omitted(Unexamined.COVERAGE) || (summary.omitted(Unexamined.OBJECTS) && !losses.isEmpty())) {
             return Optional.of(omissions + howToAccept);
@@ -152,13 +153,15 @@ record RepairPlan(
             } else if (policy.needsRetireOption(finding)) {
                 topicsToRetire.add(topic);
             } else if (finding.cause() == FindingCause.ROW_WITHOUT_OBJECT) {
-                unfinished.add("some lost segments of " + topic + " are more recent than --age, and the leader may still"
-                        + " have their records on disk. Save those first"
-                        + " (docs/guides/repair.md#save-records-that-only-the-brokers-have), and then run 'shelfmark"
-                        + " repair " + retireAtOnce(topic) + "'");
+                unfinished.add(
+                        "some lost segments of " + topic + " are more recent than --age, and the leader may still"
+                                + " have their records on disk. Save those first"
+                                + " (docs/guides/repair.md#save-records-that-only-the-brokers-have), and then run 'shelfmark"
+                                + " repair " + retireAtOnce(topic) + "'");
             } else if (finding.cause().remedy() == Remedy.RETIRE && policy.isRetirable(finding.place())) {
-                unfinished.add("some rows of " + topic + " can only be retired once they are older than --age. If no broker"
- + " is still deleting them, run 'shelfmark repair " + retireAtOnce(topic) + "'");
+                unfinished.add(
+                        "some rows of " + topic + " can only be retired once they are older than --age. If no broker"
+                                + " is still deleting them, run 'shelfmark repair " + retireAtOnce(topic) + "'");
             } else if (finding.isDamagedDuplicate()
                     || (finding.cause().remedy() == Remedy.REWRITE && !policy.permits(Permission.REWRITE_ROWS))) {
                 unfinished.add("lookups in " + topic + " may fail until you follow the advice for " + finding.kind());

@@ -1,26 +1,26 @@
 package dev.shelfmark.tool.repair;
 
-import dev.shelfmark.tool.support.failure.CommandException;
-import dev.shelfmark.tool.support.console.Shell;
-import dev.shelfmark.tool.check.run.WrongBucketCheck;
-import dev.shelfmark.tool.check.run.BucketIndex;
-import java.util.concurrent.atomic.AtomicBoolean;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.check.CheckSession;
 import dev.shelfmark.tool.check.finding.CheckSummary;
 import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
+import dev.shelfmark.tool.check.run.BucketIndex;
 import dev.shelfmark.tool.check.run.ConsistencyChecker;
+import dev.shelfmark.tool.check.run.WrongBucketCheck;
 import dev.shelfmark.tool.check.snapshot.CatalogueMode;
 import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import dev.shelfmark.tool.support.cluster.ClusterIdentity;
 import dev.shelfmark.tool.support.cluster.SharedTopics;
+import dev.shelfmark.tool.support.console.Shell;
+import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Chooses the kind of {@link Repair} that a catalogue needs, or fails if it cannot be repaired. The planner itself
@@ -44,7 +44,8 @@ record RepairPlanner(
                 ofCluster.stream().filter(Finding::needsRecovery).findFirst();
         if (alreadyPaused.isPresent()) {
             requireRecoverable(alreadyPaused.get(), CatalogueMode.PAUSED);
-            return new OfflineRepair(session, checker, policy, lostOffsets, brokerWait, alreadyPaused.get(), CatalogueMode.PAUSED);
+            return new OfflineRepair(
+                    session, checker, policy, lostOffsets, brokerWait, alreadyPaused.get(), CatalogueMode.PAUSED);
         }
 
         // Check everything first, because rows that were lost must not be repaired while brokers are using them.
@@ -75,7 +76,8 @@ record RepairPlanner(
             return new PartitionRepair(session, checker, policy, lostOffsets, brokerWait, damaged);
         }
         requireRecoverable(plan.reasonToRecover(), CatalogueMode.PAUSED);
-        return new OfflineRepair(session, checker, policy, lostOffsets, brokerWait, plan.reasonToRecover(), CatalogueMode.IN_USE);
+        return new OfflineRepair(
+                session, checker, policy, lostOffsets, brokerWait, plan.reasonToRecover(), CatalogueMode.IN_USE);
     }
 
     /**

@@ -1,7 +1,5 @@
 package dev.shelfmark.tool.repair;
 
-import dev.shelfmark.tool.support.console.Shell;
-import java.util.function.BiPredicate;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.tool.check.CheckSession;
 import dev.shelfmark.tool.check.FindingsTable;
@@ -18,12 +16,14 @@ import dev.shelfmark.tool.support.cli.Workers;
 import dev.shelfmark.tool.support.cluster.ClusterIdentity;
 import dev.shelfmark.tool.support.cluster.StaleOffsets;
 import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.console.Shell;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +62,11 @@ final class RepairRun implements AutoCloseable {
     private boolean isComplete;
 
     private RepairRun(
-            CheckSession session, ConsistencyChecker checker, RepairPolicy policy, @Nullable RepairExecutor executor, BiPredicate<Finding, CatalogueMode> isHeldBack) {
+            CheckSession session,
+            ConsistencyChecker checker,
+            RepairPolicy policy,
+            @Nullable RepairExecutor executor,
+            BiPredicate<Finding, CatalogueMode> isHeldBack) {
         this.session = session;
         this.checker = checker;
         this.policy = policy;
@@ -78,7 +82,11 @@ final class RepairRun implements AutoCloseable {
 
     /** Returns a run that repairs what the policy selects. */
     static RepairRun applying(
-            CheckSession session, ConsistencyChecker checker, RepairPolicy policy, RepairExecutor executor, LostOffsets lostOffsets) {
+            CheckSession session,
+            ConsistencyChecker checker,
+            RepairPolicy policy,
+            RepairExecutor executor,
+            LostOffsets lostOffsets) {
         return new RepairRun(session, checker, policy, executor, lostOffsets::isUnexamined);
     }
 
@@ -155,7 +163,11 @@ final class RepairRun implements AutoCloseable {
                 // This partition was quarantined after the repair was planned, so it is not locked and must be left
                 // alone.
                 boolean isQuarantined = findings.stream().anyMatch(Finding::isQuarantine);
-                List<Finding> selected = isQuarantined ? List.of() : permitted.select(findings, scope.mode()).stream().filter(finding -> !isHeldBack.test(finding, scope.mode())).toList();
+                List<Finding> selected = isQuarantined
+                        ? List.of()
+                        : permitted.select(findings, scope.mode()).stream()
+                                .filter(finding -> !isHeldBack.test(finding, scope.mode()))
+                                .toList();
                 writers.start(() -> writer.apply(selected), failed -> {
                     repaired += selected.size() - failed.size();
                     builder.addNotApplied(failed.size());
@@ -256,7 +268,8 @@ final class RepairRun implements AutoCloseable {
                     ? "if a topic was lost rather than deleted, first save its records with 'shelfmark restore topic'; "
                     : "";
             session.print(rescue + "before you give up the segments that are marked 'needs --retire', "
-                    + ClusterIdentity.CHECK_FIRST + ". Then add --retire " + Shell.quote(String.join(",", topicsToRetire)));
+                    + ClusterIdentity.CHECK_FIRST + ". Then add --retire "
+                    + Shell.quote(String.join(",", topicsToRetire)));
         }
     }
 

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.check.TieredCluster;
 import dev.shelfmark.tool.support.kafka.FetchProbe;
 import dev.shelfmark.tool.support.kafka.MemoryGroups;
-import dev.shelfmark.tool.Shell;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.apache.kafka.common.TopicPartition;

@@ -391,7 +391,9 @@ final class RepairCommandTest extends TieredCluster {
         assertThat(state(newer)).isEqualTo(COPY_SEGMENT_FINISHED);
 
         upload(segment(200, 299));
-        assertThat(repair(" --yes --retire *").exits(1).err()).as("a running copy has later uploads too").contains("old copy");
+        assertThat(repair(" --yes --retire *").exits(1).err())
+                .as("a running copy has later uploads too")
+                .contains("old copy");
 
         whole(segment(300, 399));
         assertThat(kinds()).as("it has the newest row's objects").contains("MISSING_OBJECT");

@@ -3,11 +3,11 @@ package dev.shelfmark.tool.repair;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.shelfmark.tool.Shell;
-import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.cluster.CatalogueCondition;
+import dev.shelfmark.tool.AuditFixture;
+import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.check.TieredCluster;
 import dev.shelfmark.tool.support.kafka.FetchProbe;
 import java.io.IOException;
@@ -49,7 +49,8 @@ final class WrongEvidenceTest extends TieredCluster {
 
         assertThat(repair(" --yes").exits(1).err()).contains("lacks the newest", "--trust-bucket");
         assertThat(repair(" --yes --trust-bucket").exits(1).err()).contains("--retire orders");
-        assertThat(repair(" --yes --trust-bucket --retire orders").exits(1).err()).contains("still serves");
+        assertThat(repair(" --yes --trust-bucket --retire orders").exits(1).err())
+                .contains("still serves");
 
         assertThat(payments.summary().liveSegments()).isOne();
     }
@@ -133,7 +134,9 @@ final class WrongEvidenceTest extends TieredCluster {
         String inventory = inventory(inventoryLines());
 
         assertThat(repair(" --yes" + LOSE + inventory).exits(2).err()).contains("leave out --inventory");
-        assertThat(offline("repair --yes --unknown-topics --cluster " + Shell.CLUSTER + inventory).exits(2).err())
+        assertThat(offline("repair --yes --unknown-topics --cluster " + Shell.CLUSTER + inventory)
+                        .exits(2)
+                        .err())
                 .contains("leave out --inventory");
     }
 
@@ -162,10 +165,14 @@ final class WrongEvidenceTest extends TieredCluster {
         for (int file = 0; file < 1_001; file++) {
             write(bucket.resolve(table + "data/" + file + ".parquet"), new byte[0], MONTH_AGO);
         }
-        write(bucket.resolve(table + "metadata/" + TextualId.of(segment.segmentId()) + ".puffin"), new byte[1], MONTH_AGO);
+        write(
+                bucket.resolve(table + "metadata/" + TextualId.of(segment.segmentId()) + ".puffin"),
+                new byte[1],
+                MONTH_AGO);
 
         assertThat(check(" --trust-bucket").exits(1).out()).contains("NOT_EXAMINED", "do not follow this --layout");
-        assertThat(repair(" --yes --trust-bucket --retire orders").exits(1).err()).contains("do not follow this --layout");
+        assertThat(repair(" --yes --trust-bucket --retire orders").exits(1).err())
+                .contains("do not follow this --layout");
 
         assertThat(state(segment)).isEqualTo(COPY_SEGMENT_FINISHED);
     }

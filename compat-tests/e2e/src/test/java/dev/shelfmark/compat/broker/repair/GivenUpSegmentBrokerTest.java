@@ -1,11 +1,9 @@
 package dev.shelfmark.compat.broker.repair;
 
-import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
-import dev.shelfmark.compat.broker.FileTrees;
-import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.shelfmark.compat.broker.FileTrees;
 import dev.shelfmark.compat.broker.Kafka;
 import dev.shelfmark.compat.broker.Ledger;
 import dev.shelfmark.compat.broker.TestCluster;
@@ -20,6 +18,7 @@ import dev.shelfmark.store.TextualId;
 import dev.shelfmark.tool.storage.bucket.DirectoryStorage;
 import dev.shelfmark.tool.storage.bucket.StoredObject;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
@@ -57,7 +57,11 @@ class GivenUpSegmentBrokerTest {
     void noGroupSkipsAnIntactRecord() throws IOException {
         SkippedBackEnds.abortIfNamed("postgres");
         try (JdbcCatalogue catalogue = JdbcCatalogue.start();
-                TestCluster cluster = LostCluster.builder(catalogue).brokerConfig("share.coordinator.state.topic.replication.factor", "1").brokerConfig("share.coordinator.state.topic.min.isr", "1").brokerConfig("share.coordinator.state.topic.num.partitions", "1").startAsNew(catalogue)) {
+                TestCluster cluster = LostCluster.builder(catalogue)
+                        .brokerConfig("share.coordinator.state.topic.replication.factor", "1")
+                        .brokerConfig("share.coordinator.state.topic.min.isr", "1")
+                        .brokerConfig("share.coordinator.state.topic.num.partitions", "1")
+                        .startAsNew(catalogue)) {
             Site site = new Site(catalogue, cluster);
             try (Group running = site.group("running", 0, Map.of());
                     Group lagging = site.group("lagging", 10, Map.of());
@@ -70,7 +74,7 @@ class GivenUpSegmentBrokerTest {
                 running.commit();
                 site.startShareGroupAt(site.first());
 
-                assertThat(site.repairWithALaggingBucket()).contains("the leader still serves offsets 0 to ");
+                assertThat(site.repairWithALaggingBucket()).contains("the leader still serves orders-0 (offsets 0 to ");
                 assertThat(site.shelfmark("repair")).containsPattern("add --retire orders\\s*$");
                 List<String> guide = LostCluster.commands("Give up a damaged segment");
                 String preview = guide.get(0).substring("shelfmark ".length());
@@ -169,13 +173,17 @@ class GivenUpSegmentBrokerTest {
 
         void startShareGroupAt(long offset) {
             var offsets = Map.of(orders.partition(0), offset);
-            Kafka.answer(cluster.admin().alterShareGroupOffsets(WORKERS, offsets).all(), "creating the share group");
+            Kafka.answer(
+                    cluster.admin().alterShareGroupOffsets(WORKERS, offsets).all(), "creating the share group");
         }
 
         long startOfShareGroup() {
             var answer = cluster.admin().listShareGroupOffsets(Map.of(WORKERS, new ListShareGroupOffsetsSpec()));
-            return Kafka.answer(answer.partitionsToOffsetInfo(WORKERS), "the share group's offsets").values()
-                    .iterator().next().startOffset();
+            return Kafka.answer(answer.partitionsToOffsetInfo(WORKERS), "the share group's offsets")
+                    .values()
+                    .iterator()
+                    .next()
+                    .startOffset();
         }
 
         /** Runs the repair with a copy of the bucket that also lacks the first segment. */
@@ -188,7 +196,9 @@ class GivenUpSegmentBrokerTest {
 
         /** Every run exits with 1, because records cannot be read. */
         String shelfmark(String arguments) {
-            return RecoveryBrokerTest.runAsOwner(catalogue, cluster, arguments).exits(1).output();
+            return RecoveryBrokerTest.runAsOwner(catalogue, cluster, arguments)
+                    .exits(1)
+                    .output();
         }
     }
 

@@ -350,9 +350,15 @@ public class RecoveryBrokerTest {
                     .forEach(new DirectoryStorage(cluster.remoteTier())::delete);
 
             var atTheSegment = Map.of(kept.partition(0), new OffsetAndMetadata(lost.startOffset()));
-            Kafka.answer(cluster.admin().alterConsumerGroupOffsets("GROUP", atTheSegment).all(), "the group's commit");
+            Kafka.answer(
+                    cluster.admin()
+                            .alterConsumerGroupOffsets("GROUP", atTheSegment)
+                            .all(),
+                    "the group's commit");
 
-            assertThat(shelfmark("shelfmark repair --age 1m --retire kept --yes").exits(1).output())
+            assertThat(shelfmark("shelfmark repair --age 1m --retire kept --yes")
+                            .exits(1)
+                            .output())
                     .contains("gave up offsets ");
 
             assertThat(Kafka.answer(

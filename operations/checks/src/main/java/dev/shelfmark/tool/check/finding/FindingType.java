@@ -54,7 +54,7 @@ public enum FindingType {
             "First " + ClusterIdentity.CHECK_FIRST
                     + ". If the prefix is correct too, restore the objects from an earlier"
                     + " version or a copy. As a last resort, retire the row, which leaves a gap or permanently moves the"
- + " log start offset. The repair takes the consumer groups past the segment first."),
+                    + " log start offset. The repair takes the consumer groups past the segment first."),
     DAMAGED_SEGMENT(
             "A segment's objects are damaged or unreadable. Consumers that reach the segment may get"
                     + " stuck, skip records, or see aborted records.",

@@ -1,10 +1,8 @@
 package dev.shelfmark.tool.check.run;
 
-import java.time.Duration;
-import com.google.common.base.Strings;
-import java.util.HashMap;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 
+import com.google.common.base.Strings;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
@@ -22,7 +20,9 @@ import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.Workers;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -201,7 +201,8 @@ public final class BucketIndex implements AutoCloseable {
         }
         Map<UUID, SegmentObjects> segments = Objects.requireNonNull(snapshot.objects());
         for (SegmentObjects segment : List.copyOf(segments.values())) {
-            if (!hasLiveRow(snapshot, segment) && bucket.name(segment.firstKey()).isPresent()) {
+            if (!hasLiveRow(snapshot, segment)
+                    && bucket.name(segment.firstKey()).isPresent()) {
                 requests.start(() -> bucket.segmentOf(segment.firstKey()), now -> {
                     if (now.files().isEmpty()) {
                         segments.remove(segment.id());
@@ -362,7 +363,8 @@ public final class BucketIndex implements AutoCloseable {
 
     private boolean shouldHaveBeenListed(PartitionSnapshot snapshot, SegmentRecord row, SegmentObjects found) {
         boolean isOldEnough = bucket.hasInventory()
-                ? found.stored().writtenMs() < snapshot.now().minus(OLDEST_INVENTORY).toEpochMilli()
+                ? found.stored().writtenMs()
+                        < snapshot.now().minus(OLDEST_INVENTORY).toEpochMilli()
                 : row.finishedVersion() <= versionsBeforeListing.applyAsLong(snapshot.key());
         return isOldEnough && bucket.inFolderOf(snapshot.topic().name(), found.stored());
     }
@@ -374,10 +376,11 @@ public final class BucketIndex implements AutoCloseable {
     Optional<String> whyListingIsIncomplete() {
         return Optional.ofNullable(unlistedKey)
                 .map(key -> bucket.hasInventory()
- ? "the inventory is outdated, because it lacks objects that are more than " + OLDEST_INVENTORY.toDays()
- + " days old, such as " + key + ". It may still list objects that are lost, so use the newest report"
- : "the listing of " + bucket + " is incomplete, because it lacks objects that exist, such as "
-                        + key + ". Orphans and segments without a row may be missing from it too");
+                        ? "the inventory is outdated, because it lacks objects that are more than "
+                                + OLDEST_INVENTORY.toDays() + " days old, such as " + key
+                                + ". It may still list objects that are lost, so use the newest report"
+                        : "the listing of " + bucket + " is incomplete, because it lacks objects that exist, such as "
+                                + key + ". Orphans and segments without a row may be missing from it too");
     }
 
     /** Marks the segments that the storage plugin cannot read because its prefix has changed since their upload. */

@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.storage.bucket;
 
-import dev.shelfmark.tool.support.console.Formats;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
@@ -9,6 +8,7 @@ import com.fasterxml.jackson.core.filter.FilteringParserDelegate;
 import com.fasterxml.jackson.core.filter.TokenFilter;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.shelfmark.tool.support.console.Formats;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -65,8 +65,8 @@ record AivenManifest(JsonNode root, OptionalLong compressedBytes) {
             StoredObject object, StoredObject log, StoredObject indexes, ObjectStorage storage)
             throws UnreadableSegmentException, IOException {
         if (object.size() > MOST_BYTES) {
-            throw new UnreadableSegmentException(
-                    "its manifest " + object.key() + " has " + object.size() + " bytes; the limit is " + Formats.bytes(MOST_BYTES));
+            throw new UnreadableSegmentException("its manifest " + object.key() + " has " + object.size()
+                    + " bytes; the limit is " + Formats.bytes(MOST_BYTES));
         }
         try (InputStream in = storage.open(object.key());
                 AivenChunkSizes parser = new AivenChunkSizes(MAPPER.createParser(in))) {

@@ -1,7 +1,5 @@
 package dev.shelfmark.tool.storage.bucket;
 
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.store.SegmentRecord;
@@ -21,6 +19,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.jspecify.annotations.Nullable;

@@ -90,7 +90,7 @@ final class GoogleBucket implements ObjectStorage {
                         object.getName(),
                         object.getSize().longValueExact(),
                         // "updated" would also change with the storage class.
-Instant.ofEpochMilli(object.getTimeCreated().getValue())));
+                        Instant.ofEpochMilli(object.getTimeCreated().getValue())));
     }
 
     @Override

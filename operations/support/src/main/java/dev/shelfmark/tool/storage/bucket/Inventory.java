@@ -1,21 +1,19 @@
 package dev.shelfmark.tool.storage.bucket;
 
-import dev.shelfmark.tool.support.cli.BoundedLines;
 import com.google.common.hash.Hashing;
-import java.util.TreeSet;
-import java.util.NavigableSet;
-import dev.shelfmark.text.TextFiles;
+import dev.shelfmark.tool.support.cli.BoundedLines;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.FileErrors;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.LineNumberReader;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

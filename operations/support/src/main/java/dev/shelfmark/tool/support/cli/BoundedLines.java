@@ -2,11 +2,8 @@ package dev.shelfmark.tool.support.cli;
 
 import dev.shelfmark.text.TextFiles;
 import dev.shelfmark.tool.support.console.Formats;
-import java.io.BufferedReader;
-import java.io.FilterReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.LineNumberReader;
 import java.io.Reader;
 import java.nio.charset.StandardCharsets;
 import java.util.function.ObjLongConsumer;

@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.support.cluster;
 
-import dev.shelfmark.tool.support.groups.Loss;
 import dev.shelfmark.catalogue.CatalogueListener;
 import dev.shelfmark.catalogue.CatalogueSettings;
 import dev.shelfmark.catalogue.SegmentCatalogue;
@@ -11,6 +10,7 @@ import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StoreException;
+import dev.shelfmark.tool.support.groups.Loss;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
@@ -117,9 +117,10 @@ public final class Coverage {
             TopicPartition partition = gap.partition().topicPartition();
             LogRange log = logs.get(partition);
             if (log != null) {
-                losses.add(gap.position() == Position.LOCAL
-                        ? Loss.ofReadableRecords(partition, log.start(), gap.end())
-                        : new Loss(partition, log.start(), gap.start(), gap.end()));
+                losses.add(
+                        gap.position() == Position.LOCAL
+                                ? Loss.ofReadableRecords(partition, log.start(), gap.end())
+                                : new Loss(partition, log.start(), gap.start(), gap.end()));
             }
         }
         return losses;

@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.storage.bucket;
 
-import java.time.temporal.ChronoUnit;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -13,6 +12,7 @@ import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -30,10 +30,10 @@ import java.util.stream.Stream;
 final class GoogleStandIn implements AutoCloseable {
 
     private static final Pattern PATH = Pattern.compile("(?:/download)?/storage/v1/b/tiered/o(?:/([^/]+))?");
-    /** The time of every upload. Each listing also reports a later change, as after a move to another storage class. */
-    static final Instant CREATED = Instant.now().truncatedTo(ChronoUnit.SECONDS).minusSeconds(1);
-
     private static final int PAGE = 3;
+
+    /** The time of every upload. Each listing also reports a later change, as after a move to another storage class. */
+    final Instant created = Instant.now().truncatedTo(ChronoUnit.SECONDS).minusSeconds(1);
 
     final NavigableMap<String, String> objects = new ConcurrentSkipListMap<>();
     final AtomicBoolean throttleNext = new AtomicBoolean();
@@ -99,7 +99,8 @@ final class GoogleStandIn implements AutoCloseable {
                         .put(
                                 "size",
                                 Integer.toString(objects.getOrDefault(key, "").length()))
-                        .put("timeCreated", CREATED.toString()).put("updated", Instant.now().toString()));
+                        .put("timeCreated", created.toString())
+                        .put("updated", Instant.now().toString()));
         if (keys.size() > PAGE) {
             page.put("nextPageToken", keys.get(PAGE));
         }

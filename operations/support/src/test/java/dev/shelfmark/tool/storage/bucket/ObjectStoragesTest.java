@@ -150,7 +150,9 @@ final class ObjectStoragesTest {
         void aChangeOfTheStorageClassDoesNotMakeAnObjectNew() {
             put("old", "");
 
-            assertThat(open().list("old")).extracting(StoredObject::lastModified).containsExactly(GoogleStandIn.CREATED);
+            assertThat(open().list("old"))
+                    .extracting(StoredObject::lastModified)
+                    .containsExactly(server.created);
         }
 
         @Test

@@ -1,9 +1,9 @@
 package dev.shelfmark.tool.support.groups;
 
-import dev.shelfmark.tool.support.failure.CommandException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.MemoryGroups;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +30,10 @@ final class GroupGuardTest {
     }
 
     private void isRefused(String advice) {
-        assertThatThrownBy(this::giveUp).isInstanceOfSatisfying(CommandException.class, e -> assertThat(e.getMessage() + e.steps()).contains(advice));
+        assertThatThrownBy(this::giveUp)
+                .isInstanceOfSatisfying(
+                        CommandException.class,
+                        e -> assertThat(e.getMessage() + e.steps()).contains(advice));
         assertThat(isGivenUp).isFalse();
     }
 
