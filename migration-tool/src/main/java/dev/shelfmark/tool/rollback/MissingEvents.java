@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A segment that the catalogue no longer has is deleted from the cache.
  *   <li>A segment that the cache lacks is added, and one with an outdated state is updated. We go through the segments
  *       in the order in which they were finished, because Kafka's cache keeps the later of two overlapping segments.
+ *       A segment in deletion is never reported as finished, because it would evict others on its way.
  *   <li>The cache may lack a highest offset if the segment that set it was added and deleted while the catalogue was in
  *       use. We raise such an offset with a dummy segment that spans one offset and has no objects. The dummy is added,
  *       finished and then immediately deleted.
@@ -80,7 +81,7 @@ final class MissingEvents {
                 .forEach(this::delete);
         records.stream()
                 .sorted(AS_FINISHED)
-                .forEach(ours -> addEventsFor(summary, ours, theirs.get(KafkaMapping.uuid(ours.segmentId()))));
+                .forEach(ours -> addEventsFor(ours, theirs.get(KafkaMapping.uuid(ours.segmentId()))));
         summary.highestOffsets().forEach(this::raiseHighestOffset);
         if (over) {
             add(new RemotePartitionDeleteMetadata(
@@ -90,8 +91,7 @@ final class MissingEvents {
     }
 
     /** Adds the events that bring a segment from its state in the topic to its state in the catalogue. */
-    private void addEventsFor(
-            PartitionSummary summary, SegmentRecord ours, @Nullable RemoteLogSegmentMetadata inTopic) {
+    private void addEventsFor(SegmentRecord ours, @Nullable RemoteLogSegmentMetadata inTopic) {
         RemoteLogSegmentMetadata wanted = KafkaMapping.segment(partition, ours);
         RemoteLogSegmentMetadata now = inTopic;
         if (now == null) {
@@ -108,21 +108,7 @@ final class MissingEvents {
                 && !RemoteLogSegmentState.isValidTransition(now.state(), wanted.state())) {
             throw ahead("segment " + id + " as " + now.state());
         }
-        boolean finishedMeanwhile =
-                now.state() == RemoteLogSegmentState.COPY_SEGMENT_STARTED && ours.finishedVersion() > 0;
-        if (finishedMeanwhile && ours.state() == SegmentState.DELETE_SEGMENT_STARTED && isCountedBy(summary, ours)) {
-            add(update(wanted, RemoteLogSegmentState.COPY_SEGMENT_FINISHED));
-        }
         add(ours.state() == SegmentState.COPY_SEGMENT_STARTED ? wanted : update(wanted, wanted.state()));
-    }
-
-    /**
-     * Whether the summary's highest offsets cover a segment. A deletion mark withdraws the highest offsets while the
-     * segments are still live, and reporting such a segment as finished would raise them again in Kafka's cache.
-     */
-    private static boolean isCountedBy(PartitionSummary summary, SegmentRecord segment) {
-        return segment.epochRanges().stream()
-                .allMatch(range -> summary.highestOffsets().getOrDefault(range.epoch(), -1L) >= range.end());
     }
 
     private void delete(RemoteLogSegmentMetadata segment) {

@@ -2,11 +2,8 @@ package dev.shelfmark.tool.rollback;
 
 import dev.shelfmark.catalogue.index.PartitionIndex;
 import dev.shelfmark.catalogue.rules.DeletionMark;
-import dev.shelfmark.catalogue.rules.SmallestCover;
-import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.PartitionSummary;
-import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.ImportPosition;
@@ -16,7 +13,6 @@ import dev.shelfmark.tool.migrate.comparison.Verification;
 import dev.shelfmark.tool.migrate.importer.EventDecoder;
 import dev.shelfmark.tool.migrate.importer.TopicImport;
 import dev.shelfmark.tool.migrate.run.Migration;
-import dev.shelfmark.tool.migrate.run.TopicRules;
 import dev.shelfmark.tool.migrate.switchover.Switchover;
 import dev.shelfmark.tool.support.cluster.DeletionMarks;
 import dev.shelfmark.tool.support.console.Formats;
@@ -31,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicIdPartition;
@@ -62,6 +57,7 @@ public final class Rollback implements Switchover.Work {
     private final RemoteLogMetadataSerde serde = new RemoteLogMetadataSerde();
     private final Migration run;
     private final Map<Integer, Long> afterMarker;
+    private final LossCheck losses;
     private Map<Integer, Long> compared = Map.of();
     private Deadline permitted = Deadline.in(Duration.ZERO);
 
@@ -71,27 +67,29 @@ public final class Rollback implements Switchover.Work {
      */
     private final Set<TopicIdPartition> uncompared = new HashSet<>();
 
-    /** For each topic with a {@code retention.bytes}, the most bytes of second copies that a partition has had. */
-    private final Map<String, Long> secondCopyBytes = new TreeMap<>();
-
+    private OverlapSearch overlaps = new OverlapSearch();
     private boolean lifted;
-    private Optional<String> hiddenOffsets = Optional.empty();
 
     public Rollback(Migration run, Map<Integer, Long> afterMarker) {
+        this(run, afterMarker, new LossCheck(run, Optional.empty(), false));
+    }
+
+    private Rollback(Migration run, Map<Integer, Long> afterMarker, LossCheck losses) {
         this.run = run;
+        this.losses = losses;
         this.afterMarker = afterMarker;
     }
 
     /** Exports the catalogue while the brokers keep changing it. Nothing is paused yet, so there is no time limit. */
-    static Rollback prepare(Migration run) {
-        Rollback work = new Rollback(run, run.topic.putMarkers());
+    static Rollback prepare(Migration run, LossCheck losses) {
+        Rollback work = new Rollback(run, run.topic.putMarkers(), losses);
         run.progress.line("writing the catalogue to the topic");
         work.exportAndCompare(work.verification());
         // The second export adds what brokers wrote during the first, and shows differences early.
         Verification verification = work.verification();
         work.exportAndCompare(verification);
         work.reportEarlyComparison(verification);
-        work.warnOfSecondCopies();
+        work.requireNoLoss(verification);
         return work;
     }
 
@@ -115,6 +113,7 @@ public final class Rollback implements Switchover.Work {
             Verification verification = verification();
             if (exportAndCompare(verification)) {
                 report("verified: ", verification);
+                requireNoLoss(verification);
                 skipInNextImport();
                 return;
             }
@@ -166,22 +165,22 @@ public final class Rollback implements Switchover.Work {
             if (DeletionMarks.isOn(listed)) {
                 liftDeletionMark(listed);
             }
-            // Kafka's cache identifies a partition by its topic name as well as its id, and the catalogue may not know
-            // that name.
-            Uuid id = KafkaMapping.uuid(listed.key().topicId());
-            String name = topics.containsKey(id) ? topics.get(id).name() : listed.topicName();
-            TopicIdPartition partition = new TopicIdPartition(id, listed.key().partition(), name);
+            TopicIdPartition partition = CountedSegments.named(listed, topics);
             partitions
                     .computeIfAbsent(topic.partitionOf(partition), unused -> new ArrayList<>())
                     .add(partition);
         }
         uncompared.clear();
+        overlaps = new OverlapSearch();
+        CountedSegments counted = new CountedSegments(run, run.store);
         permitted = Deadline.in(Duration.ZERO);
         run.kafka.write(writer -> verification.replay(topic, (caches, target) -> {
             List<TopicIdPartition> changed =
                     verification.readEach(partitions.getOrDefault(target, List.of()), (partition, catalogue) -> {
                         boolean exists = topics.containsKey(partition.topicId());
-                        noteSecondCopies(topics.get(partition.topicId()), catalogue);
+                        if (LossCheck.isTiered(partition, topics)) {
+                            overlaps.add(partition, counted.in(catalogue));
+                        }
                         write(
                                 writer,
                                 target,
@@ -194,24 +193,14 @@ public final class Rollback implements Switchover.Work {
         return uncompared.isEmpty();
     }
 
-    private void noteSecondCopies(@Nullable TopicInfo topic, PartitionIndex catalogue) {
-        if (topic == null || topic.retentionBytes() < 0) {
-            return;
+    /** Judges the latest export. If that stops the rollback, the topic has to end with the marker again. */
+    private void requireNoLoss(Verification verification) {
+        try {
+            losses.requireSafeExport(overlaps, verification.readHoles());
+        } catch (CommandException stop) {
+            postpone();
+            throw stop;
         }
-        List<SegmentRecord> rows = Utils.toList(catalogue.list(Function.identity()));
-        long bytes = SmallestCover.OF_ROWS.secondCopies(rows.stream().filter(SegmentRecord::finished), 0).stream()
-                .mapToLong(SegmentRecord::sizeInBytes)
-                .sum();
-        if (bytes > 0) {
-            secondCopyBytes.merge(topic.name(), bytes, Math::max);
-        }
-    }
-
-    void warnOfSecondCopies() {
-        secondCopyBytes.forEach((topic, bytes) -> run.progress.warning("some records of " + topic
-                + " were uploaded twice. Without the plugin, both copies count, and Kafka deletes the oldest records"
-                + " too early. Before you remove the plugin, raise the topic's retention.bytes by " + bytes
-                + ", and leave it there until today's segments have expired. " + TopicRules.MANAGED_TOPICS));
     }
 
     /**
@@ -295,17 +284,6 @@ public final class Rollback implements Switchover.Work {
 
     private void report(String label, Verification verification) {
         run.progress.line(label + verification.result("Keep using the catalogue, and report this as a bug"));
-        hiddenOffsets = verification
-                .readHoles()
-                .map(holes -> "Kafka's own manager will not find some offsets, because they are hidden by a"
-                        + " segment that finished later: " + holes
-                        + ". If consumers need these records, stay with the catalogue, or migrate again");
-        hiddenOffsets.ifPresent(run.progress::warning);
-    }
-
-    /** Returns the warning about offsets that Kafka's own manager will not find, as of the latest comparison. */
-    Optional<String> hiddenOffsets() {
-        return hiddenOffsets;
     }
 
     /** Moves the import's positions past the export, so that a later migration reads only newer records. */

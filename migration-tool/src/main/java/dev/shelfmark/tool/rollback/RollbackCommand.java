@@ -15,17 +15,25 @@ import dev.shelfmark.tool.migrate.run.Goal;
 import dev.shelfmark.tool.migrate.run.Migration;
 import dev.shelfmark.tool.migrate.run.MigrationOptions;
 import dev.shelfmark.tool.migrate.run.StateChanges;
+import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.tool.migrate.strimzi.KafkaResource;
 import dev.shelfmark.tool.migrate.switchover.Switchover;
+import dev.shelfmark.tool.storage.bucket.BucketOptions;
 import dev.shelfmark.tool.support.cli.ToolCommand;
+import dev.shelfmark.tool.support.cli.TopicCopy;
 import dev.shelfmark.tool.support.cluster.ExpectedPartitions;
 import dev.shelfmark.tool.support.failure.CommandException;
-import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.ClusterLayout;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /**
  * {@code shelfmark rollback}: moves a cluster from the catalogue back to Kafka's metadata topic. If an earlier rollback
@@ -38,6 +46,9 @@ import picocli.CommandLine.Mixin;
                     + " checks that every broker can start Kafka's own manager, writes the catalogue to"
                     + " __remote_log_metadata, and verifies the result with Kafka's own cache. After you"
                     + " confirm, it deletes the topic's outdated records and switches the brokers over.",
+            "It stops before the switch if Kafka's own manager would lose records. If the configuration file names"
+                    + " the bucket, it first retires the rows of second copies, even with --prepare-only. On a cluster"
+                    + " that is already rolled back, it checks whether the plugin can be removed.",
             "The checks of --dry-run run before the catalogue is exported. During the"
                     + " switch, uploads and remote"
                     + " deletions pause for a few seconds, while producers and consumers continue. If the"
@@ -45,12 +56,20 @@ import picocli.CommandLine.Mixin;
         },
         footer = {"", "Example:", "  shelfmark rollback --config owner.properties --bootstrap-server broker:9092"})
 public final class RollbackCommand extends ToolCommand {
-    private static final String NEXT =
-            "brokers need the database until you remove the plugin's settings from their files, and restart them. Records"
-                    + " that were uploaded twice then count twice towards retention.bytes, so read docs/guides/migration.md#roll-back first";
+    private static final String NEXT = "brokers need the database until you remove the plugin's settings from their"
+            + " files, and restart them one by one (docs/guides/rollback.md#remove-the-plugin)";
+
+    @Spec
+    private CommandSpec command = CommandSpec.create();
 
     @Mixin
     private final MigrationOptions options = new MigrationOptions();
+
+    @Option(
+            names = LossCheck.OPTION,
+            description = "In an emergency, roll back although Kafka's own manager would delete records too early, or"
+                    + " would not find some offsets. The command still lists what is at risk.")
+    private boolean acceptsLoss;
 
     @Override
     protected void run() {
@@ -67,8 +86,9 @@ public final class RollbackCommand extends ToolCommand {
                         .or(() -> ExpectedPartitions.of(kafka))
                         .ifPresent(this::useExpectedPartitions);
             }
+            LossCheck losses = new LossCheck(run, BucketOptions.inFile(command), acceptsLoss);
             if (options.dryRun) {
-                exitWith(CheckResult.print(Preflight.check(run, Goal.ROLLBACK), run, out()));
+                exitWith(CheckResult.print(findObstacles(run, losses), run, out()));
                 return;
             }
             if (run.state.stored().equals(Optional.of(ClusterState.DRAINING_TO_BRIDGED))) {
@@ -76,14 +96,14 @@ public final class RollbackCommand extends ToolCommand {
             }
             Preflight.requireUsableStore(run);
             switch (run.state.record().state()) {
-                case READY -> rollBack(run);
+                case READY -> rollBack(run, losses);
                 case DRAINING_TO_BRIDGED -> {
                     Preflight.requireOwnTopic(run);
                     undo(run);
                     run.identity.requireNoSecondCluster(context().now());
-                    rollBack(run);
+                    rollBack(run, losses);
                 }
-                case IMPORTING, BRIDGED -> confirmTopic(run);
+                case IMPORTING, BRIDGED -> confirmTopic(run, losses);
                 default -> throw run.state.wrongState();
             }
         }
@@ -102,13 +122,43 @@ public final class RollbackCommand extends ToolCommand {
         options.metadataTopicPartitions = expected;
     }
 
-    private void rollBack(Migration run) {
-        Preflight.require(run, Goal.ROLLBACK);
+    private static List<Obstacle> findObstacles(Migration run, LossCheck losses) {
+        List<Obstacle> found = new ArrayList<>(preflight(run, losses));
+        if (found.stream().noneMatch(obstacle -> obstacle.blocks() && !obstacle.isAwaited())) {
+            LossCheck.Forecast forecast = losses.beforeExport();
+            forecast.retirement().printPlan();
+            forecast.losses().forEach(loss -> found.add(losses.asObstacle(loss)));
+        }
+        return found;
+    }
+
+    /** A metadata topic that can lose its records is harmless to a migration, but is about to become the source of truth. */
+    private static List<Obstacle> preflight(Migration run, LossCheck losses) {
+        List<Obstacle> found = new ArrayList<>();
+        for (Obstacle obstacle : Preflight.check(run, Goal.ROLLBACK)) {
+            boolean isLoss = obstacle.kind() == Obstacle.Kind.TOPIC_UNCLEAN_ELECTION
+                    || (obstacle.kind() == Obstacle.Kind.TOPIC_NOT_REPLICATED && replicatesTieredTopics(run));
+            found.add(isLoss ? losses.asObstacle(Loss.of(obstacle)) : obstacle);
+        }
+        return found;
+    }
+
+    private static boolean replicatesTieredTopics(Migration run) {
+        return run.readLayout().topics().stream()
+                .filter(ClusterLayout.Topic::tiered)
+                .flatMap(topic -> topic.partitions().stream())
+                .anyMatch(partition -> partition.replicas().size() > 1);
+    }
+
+    private void rollBack(Migration run, LossCheck losses) {
+        Preflight.require(run, preflight(run, losses));
+        LossCheck.Forecast forecast = losses.beforeExport();
+        losses.require(forecast.losses());
         run.topic.createIfAsked(run.options);
         // The new revision also ends any earlier rollback that is still running.
         run.state.move(ClusterState.READY, CatalogueCondition.PREPARING_ROLLBACK, "shelfmark rollback: preparing");
         try {
-            prepareAndMove(run);
+            prepareAndMove(run, losses, forecast.retirement());
         } catch (RuntimeException failure) {
             tryToRestoreLongLease(run);
             throw failure;
@@ -116,7 +166,7 @@ public final class RollbackCommand extends ToolCommand {
         run.state.restoreLongLease("shelfmark rollback: only prepared");
     }
 
-    private void prepareAndMove(Migration run) {
+    private void prepareAndMove(Migration run, LossCheck losses, CopyRetirement retirement) {
         if (run.topic.describe().records() == 0) {
             // Mark the empty topic, or a broker that is started with Kafka's own manager by mistake would conclude that
             // nothing is tiered.
@@ -127,24 +177,15 @@ public final class RollbackCommand extends ToolCommand {
         }
         Switchover switchover = new Switchover(run, Switchover.Route.TO_THE_TOPIC);
         switchover.awaitBrokers();
-        Rollback work = Rollback.prepare(run);
+        retirement.apply();
+        Rollback work = Rollback.prepare(run, losses);
         // If we had to wait, export the latest changes now, to keep the pause short.
         if (switchover.awaitBrokers()) {
             work.catchUp();
         }
-        if (!switchover.moveWhenAllowed(work)) {
-            return;
-        }
-        try {
+        if (switchover.moveWhenAllowed(work)) {
             switchover.confirm();
             progress().next(NEXT);
-        } finally {
-            work.warnOfSecondCopies();
-            // We do not refuse, because the way back must stay open.
-            work.hiddenOffsets().ifPresent(danger -> {
-                progress().warning(danger);
-                exitWith(ExitCode.REFUSED.code());
-            });
         }
     }
 
@@ -179,7 +220,7 @@ public final class RollbackCommand extends ToolCommand {
         run.cancellation.removeDeadline();
     }
 
-    private void confirmTopic(Migration run) {
+    private void confirmTopic(Migration run, LossCheck losses) {
         String state = StateChanges.describe(run.state.record());
         if (run.topic.countMarkers() > 0) {
             throw CommandException.refused(
@@ -194,6 +235,10 @@ public final class RollbackCommand extends ToolCommand {
                     .awaitRunning(Deadline.in(run.options.deadline().multipliedBy(2)));
         }
         progress().line(state + ": the topic is the source of truth");
+        try (TopicCopy topic = topicCopyOpener().copyMetadataTopic(run.kafka, progress())) {
+            topic.catchUp();
+            losses.require(losses.beforeRemoval(topic.store()));
+        }
         progress().next(NEXT);
     }
 }

@@ -2,13 +2,11 @@ package dev.shelfmark.tool.rollback;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.Refusal;
 import dev.shelfmark.store.cluster.TopicManagerStatus;
-import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Tampering;
 import dev.shelfmark.tool.migrate.MigratingCluster;
@@ -73,58 +71,6 @@ class RollbackCommandTest extends MigratingCluster {
 
         assertThat(migrate("--import-only").exits(0).err())
                 .contains("records of the topic were deleted. That is harmless if 'shelfmark rollback' deleted them");
-    }
-
-    /** A former leader's late upload lies within another segment, whose last offsets Kafka's own manager then misses. */
-    @Test
-    void offsetsThatKafkaWillNotFindAreTheLastLineAndFailTheCommand() {
-        AuditFixture late = AuditFixture.of(shell.store(), "late", 0)
-                .put(AuditFixture.finished(0, 10, 19), AuditFixture.finished(0, 10, 14));
-        shell.topic(late.key().topicId(), "late", -1);
-
-        assertThat(rollback().exits(1).err().lines())
-                .last()
-                .asString()
-                .startsWith("warning: Kafka's own manager will not find");
-        assertThat(now().state()).isEqualTo(ClusterState.BRIDGED);
-    }
-
-    @Test
-    void secondCopiesAreNamedInTheRehearsalAndAtTheEndIfTheirTopicHasALimit() {
-        for (String topic : List.of("limited", "unlimited")) {
-            AuditFixture rows = AuditFixture.of(shell.store(), topic, 0)
-                    .put(
-                            AuditFixture.finished(0, 0, 9),
-                            AuditFixture.finished(0, 10, 19),
-                            AuditFixture.finished(0, 10, 19));
-            String limit = "retention.bytes=" + (topic.equals("limited") ? 1 << 30 : -1);
-            shell.brokers.topics.put(KafkaMapping.uuid(rows.key().topicId()), MemoryBrokers.tiered(topic, limit));
-        }
-        String cure = "raise the topic's retention.bytes by " + (64 << 20) + ",";
-
-        assertThat(rollback("--prepare-only").exits(0).err()).containsOnlyOnce(cure);
-        assertThat(rollback().exits(0).err().lines())
-                .last()
-                .asString()
-                .contains("of limited were uploaded twice", cure);
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {0, 1})
-    void theLimitMustRiseByTheMostSecondCopiesOfAnyPartition(int withTwoCopies) {
-        for (int partition = 0; partition < 2; partition++) {
-            AuditFixture rows = AuditFixture.of(shell.store(), "limited", partition)
-                    .put(AuditFixture.finished(0, 0, 9), AuditFixture.finished(0, 0, 9));
-            if (partition == withTwoCopies) {
-                rows.put(AuditFixture.finished(0, 0, 9));
-            }
-            shell.brokers.topics.put(
-                    KafkaMapping.uuid(rows.key().topicId()),
-                    MemoryBrokers.tiered("limited", "retention.bytes=" + (1 << 30)));
-        }
-
-        assertThat(rollback("--prepare-only").exits(0).err())
-                .containsOnlyOnce("raise the topic's retention.bytes by " + 2 * (64 << 20) + ",");
     }
 
     @Test
@@ -436,7 +382,7 @@ class RollbackCommandTest extends MigratingCluster {
     @Test
     void newTopicGetsTheMarkerBeforeAnyBrokerIsRestarted() {
         shell.brokers = new MemoryBrokers(Shell.CLUSTER, 5);
-        shell.brokers.onRegistered = () -> shell.stopped = true;
+        shell.brokers.onRegistered = () -> shell.stopped = shell.brokers.hasMetadataTopic();
 
         rollback("--metadata-topic-partitions", "5").exits(1);
 

@@ -9,12 +9,15 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Utils;
@@ -33,8 +36,7 @@ final class PartitionComparison {
     @Nullable
     String difference;
 
-    /** The lookups for which Kafka's cache finds nothing, although a finished segment holds the offset. */
-    final List<String> readHoles = new ArrayList<>();
+    final List<ReadHole> readHoles = new ArrayList<>();
 
     /** The number of answers compared. */
     long questions;
@@ -67,11 +69,14 @@ final class PartitionComparison {
         catalogue.requireAllSegments(key);
         Map<Uuid, RemoteLogSegmentMetadata> theirs = kafka.segments();
         Set<Integer> epochs = new TreeSet<>(summary.highestOffsets().keySet());
+        Map<Integer, LongStream.Builder> boundaries = new TreeMap<>();
         catalogue.list(this::mapped).forEachRemaining(ours -> {
             expectSame("a segment", theirs.remove(id(ours)), ours);
             epochs.addAll(ours.segmentLeaderEpochs().keySet());
-            compareAtBoundaries(ours);
+            addBoundaries(ours, boundaries);
         });
+        boundaries.forEach(
+                (epoch, offsets) -> compareLookups(epoch, offsets.build().toArray()));
         theirs.values().forEach(missing -> expectSame("a segment", missing, null));
         for (int epoch : epochs) {
             expectSame(
@@ -122,39 +127,60 @@ final class PartitionComparison {
     }
 
     /**
-     * Looks up the offsets at which the answer can change: both ends of the segment's range in each epoch, and the
-     * offsets just outside it.
+     * Notes the offsets at which an answer can change: both ends of the segment's range in each epoch, and the offsets
+     * just outside it.
      */
-    private void compareAtBoundaries(RemoteLogSegmentMetadata segment) {
+    private static void addBoundaries(RemoteLogSegmentMetadata segment, Map<Integer, LongStream.Builder> byEpoch) {
         LeaderEpochs epochs = LeaderEpochs.of(segment.segmentLeaderEpochs());
         for (int i = 0; i < epochs.size(); i++) {
             long start = epochs.startOffset(i);
             long end = epochs.endOffset(i, segment.endOffset());
-            for (long offset : new long[] {start - 1, start, end, end + 1}) {
-                if (offset >= 0) {
-                    compareLookup(epochs.epoch(i), offset);
+            byEpoch.computeIfAbsent(epochs.epoch(i), unused -> LongStream.builder())
+                    .add(start - 1)
+                    .add(start)
+                    .add(end)
+                    .add(end + 1);
+        }
+    }
+
+    /** Asks for each offset once, although neighbours share their boundaries, and joins consecutive misses to a hole. */
+    private void compareLookups(int epoch, long[] offsets) {
+        Arrays.sort(offsets);
+        long previous = -1;
+        boolean isInHole = false;
+        for (long offset : offsets) {
+            if (offset > previous) {
+                previous = offset;
+                boolean isMissed = compareLookup(epoch, offset);
+                if (isMissed) {
+                    long start =
+                            isInHole ? readHoles.remove(readHoles.size() - 1).start() : offset;
+                    readHoles.add(new ReadHole(partition, epoch, start, offset + 1));
                 }
+                isInHole = isMissed;
             }
         }
     }
 
-    /** If several finished segments hold the offset, the two sides may return different ones, which is fine. */
-    private void compareLookup(int epoch, long offset) {
+    /**
+     * Returns whether only the catalogue finds the offset. If several finished segments hold it, the two sides may return
+     * different ones, which is fine.
+     */
+    private boolean compareLookup(int epoch, long offset) {
         questions++;
         RemoteLogSegmentMetadata theirs = kafka.lookup(epoch, offset).orElse(null);
         RemoteLogSegmentMetadata ours =
                 catalogue.lookup(epoch, offset, this::mapped).orElse(null);
         if (Objects.equals(theirs, ours)) {
-            return;
+            return false;
         }
-        String question = "lookup of offset " + offset + " in epoch " + epoch;
         if (ours == null
                 || !answers(ours, epoch, offset)
                 || (theirs != null && id(theirs).equals(id(ours)))) {
-            recordDifference(question, theirs, ours);
-        } else if (theirs == null) {
-            readHoles.add(describe(question, null, "segment " + id(ours)));
+            recordDifference("lookup of offset " + offset + " in epoch " + epoch, theirs, ours);
+            return false;
         }
+        return theirs == null;
     }
 
     private static boolean answers(RemoteLogSegmentMetadata segment, int epoch, long offset) {

@@ -41,7 +41,7 @@ public final class PartitionSets {
      *
      * @return the partitions that changed while they were being read or processed
      */
-    Set<PartitionKey> readEach(List<PartitionKey> keys, BiConsumer<PartitionKey, PartitionIndex> each) {
+    public Set<PartitionKey> readEach(List<PartitionKey> keys, BiConsumer<PartitionKey, PartitionIndex> each) {
         Set<PartitionKey> changed = new HashSet<>();
         for (List<PartitionKey> batch : Lists.partition(keys, CatalogueStore.MAX_SET_SIZE)) {
             Map<PartitionKey, PartitionSummary> before = summaries(batch);

@@ -20,7 +20,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.ObjIntConsumer;
@@ -28,7 +27,6 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.metadata.storage.KafkaCache;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the catalogue with Kafka's own cache, which it rebuilds from the metadata topic, one metadata partition at a
@@ -46,10 +44,10 @@ public final class Verification {
     /** Partitions that have events in the wrong metadata partition, where Kafka does not look for them. */
     private final Set<PartitionKey> misplaced = new HashSet<>();
 
+    private final List<ReadHole> holes = new ArrayList<>();
+
     private long partitions;
     private long questions;
-    private long holes;
-    private @Nullable String lastHole;
 
     /**
      * Prepares a comparison of the catalogue with the metadata topic.
@@ -196,8 +194,7 @@ public final class Verification {
         if (comparison.difference != null) {
             different.putIfAbsent(key, comparison.difference);
         }
-        holes += comparison.readHoles.size();
-        comparison.readHoles.forEach(hole -> lastHole = hole);
+        holes.addAll(comparison.readHoles);
     }
 
     /**
@@ -224,8 +221,8 @@ public final class Verification {
         return partitions > 0;
     }
 
-    /** Describes the lookups for which the catalogue finds a segment but Kafka's cache does not, if there are any. */
-    public Optional<String> readHoles() {
-        return Optional.ofNullable(lastHole).map(hole -> Formats.count(holes, "lookup") + ", for example " + hole);
+    /** Returns the offsets for which the catalogue finds a segment but Kafka's cache does not. */
+    public List<ReadHole> readHoles() {
+        return List.copyOf(holes);
     }
 }

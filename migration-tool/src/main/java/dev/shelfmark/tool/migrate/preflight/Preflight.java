@@ -60,8 +60,13 @@ public final class Preflight {
      * rolling restart are ignored, because the command waits for them to clear.
      */
     public static void require(Migration run, Goal wanted) {
+        require(run, check(run, wanted));
+    }
+
+    /** Like {@link #require(Migration, Goal)}, for obstacles that {@link #check} has returned. */
+    public static void require(Migration run, List<Obstacle> obstacles) {
         List<Obstacle> found =
-                check(run, wanted).stream().filter(each -> !each.isAwaited()).toList();
+                obstacles.stream().filter(each -> !each.isAwaited()).toList();
         Obstacles.requireNone(found, run.progress);
         found.forEach(warning -> run.progress.warning(warning.text()));
     }

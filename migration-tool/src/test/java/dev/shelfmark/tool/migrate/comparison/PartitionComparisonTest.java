@@ -69,7 +69,7 @@ final class PartitionComparisonTest {
         return comparison;
     }
 
-    /** A rollback warns of it, because consumers could no longer read these offsets. */
+    /** A rollback stops at it, because consumers could no longer read these offsets. */
     @Test
     void anOffsetThatOnlyTheCatalogueFindsIsAReadHole() {
         upload(1, 0, 0, 99);
@@ -78,10 +78,7 @@ final class PartitionComparisonTest {
         PartitionComparison comparison = compare();
 
         assertThat(comparison.difference).isNull();
-        assertThat(comparison.readHoles)
-                .satisfiesExactly(
-                        hole -> assertThat(hole).contains("offset 99 in epoch 0"),
-                        hole -> assertThat(hole).contains("offset 20 in epoch 0"));
+        assertThat(comparison.readHoles).containsExactly(new ReadHole(PARTITION, 0, 20, 100));
     }
 
     @Test

@@ -183,7 +183,7 @@ public @Order(1) // It takes longest, and would otherwise run on its own at the 
             rollBackWithoutTheManagersSettings();
 
             restart(1, edited);
-            finishUnderLoad(start(GUIDE.commandAfter("## Roll back")));
+            finishUnderLoad(start(MigrationPage.ROLLBACK.commandAfter("## Roll back")));
             restart(1, old);
             topic.lead(0, 1, replicas);
             tierMore();
@@ -214,7 +214,7 @@ public @Order(1) // It takes longest, and would otherwise run on its own at the 
         /** A frozen broker holds the long lease, so the rollback must wait until it is back. */
         private void rollBack() {
             Optional<Broker> frozen = freezeAFollower();
-            ShelfmarkCommand.Run rollback = start(GUIDE.commandAfter("## Roll back"));
+            ShelfmarkCommand.Run rollback = start(MigrationPage.ROLLBACK.commandAfter("## Roll back"));
             try {
                 frozen.ifPresent(broker -> {
                     rollback.awaitOutput("broker " + broker.id() + " is down or frozen");

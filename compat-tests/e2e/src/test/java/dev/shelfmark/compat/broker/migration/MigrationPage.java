@@ -15,7 +15,8 @@ import java.util.regex.Pattern;
 /** The commands and files of a page about the migration, so that a test follows the page as an operator does. */
 enum MigrationPage {
     README("README.md"),
-    GUIDE("docs/guides/migration.md");
+    GUIDE("docs/guides/migration.md"),
+    ROLLBACK("docs/guides/rollback.md");
 
     private static final Pattern COMMAND = Pattern.compile("(?m)^(?:\\w+=\\S+ |sudo )?shelfmark (.*)$");
     private static final Pattern FILE = Pattern.compile("(?s)```properties\n(.*?)```");

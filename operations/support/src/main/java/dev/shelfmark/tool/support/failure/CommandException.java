@@ -75,7 +75,8 @@ public final class CommandException extends RuntimeException {
 
     /** Wraps a failure in a more detailed message, keeping its exit code. */
     public static CommandException as(Exception failure, String message) {
-        return new CommandException(ExitCode.of(failure), message, failure);
+        List<String> steps = failure instanceof CommandException known ? known.steps : List.of();
+        return new CommandException(ExitCode.of(failure), message, failure, steps);
     }
 
     /** Writing to the standard output failed. */

@@ -1,0 +1,116 @@
+package dev.shelfmark.tool.rollback;
+
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.tool.migrate.run.Migration;
+import dev.shelfmark.tool.migrate.run.TopicRules;
+import dev.shelfmark.tool.migrate.shared.Obstacle;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.kafka.PartitionLog;
+import dev.shelfmark.tool.support.kafka.TopicInfo;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the topics in which second copies would make Kafka's retention delete a segment once the plugin is gone. */
+final class EarlyExpiry {
+
+    /**
+     * What the fullest partition of a topic needs.
+     *
+     * @param limit a {@code retention.bytes} that keeps as many records as today's
+     */
+    private record Need(TopicIdPartition partition, long countedTwice, long limit) {}
+
+    private final Migration run;
+    private final CountedSegments counted;
+
+    EarlyExpiry(Migration run, CountedSegments counted) {
+        this.run = run;
+        this.counted = counted;
+    }
+
+    /**
+     * Returns a loss for each such topic.
+     *
+     * @param ignored segments that are about to be retired
+     * @param otherCure a way out that comes before raising the limit, as a clause that can be followed by "or"
+     */
+    List<Loss> find(List<Overlap> overlaps, Set<SegmentRecord> ignored, Map<Uuid, TopicInfo> topics, String otherCure) {
+        List<Overlap> limited = overlaps.stream()
+                .map(overlap -> overlap.keeping(row -> !ignored.contains(row)))
+                .filter(overlap -> overlap.bytesOfSecondCopies() > 0
+                        && isLimited(topics.get(overlap.partition().topicId())))
+                .toList();
+        if (limited.isEmpty()) {
+            return List.of();
+        }
+        Map<TopicIdPartition, PartitionLog> logs = run.kafka.logs(
+                limited.stream().map(overlap -> overlap.partition().topic()).collect(Collectors.toSet()));
+        Map<String, Need> needs = new TreeMap<>();
+        for (Overlap overlap : limited) {
+            TopicIdPartition partition = overlap.partition();
+            TopicInfo topic = topics.get(partition.topicId());
+            List<SegmentRecord> segments = new ArrayList<>(counted.read(partition));
+            segments.removeIf(row -> ignored.contains(row) || !overlap.log().contains(row));
+            if (topic == null || segments.isEmpty()) {
+                continue;
+            }
+            // Kafka deletes the oldest segment if retention.bytes would remain without it.
+            long left = Overlap.bytes(segments)
+                    + onlyLocalBytes(segments, logs.get(partition), topic)
+                    - oldest(segments).sizeInBytes();
+            if (left >= topic.retentionBytes()) {
+                long twice = overlap.bytesOfSecondCopies();
+                needs.merge(
+                        topic.name(),
+                        new Need(partition, twice, Math.max(topic.retentionBytes() + twice, left + 1)),
+                        (one, other) -> one.limit >= other.limit ? one : other);
+            }
+        }
+        return needs.values().stream().map(need -> loss(need, otherCure)).toList();
+    }
+
+    static boolean isLimited(@Nullable TopicInfo topic) {
+        return topic != null && topic.tiered() && topic.retentionBytes() >= 0;
+    }
+
+    /** Kafka's order among segments with the same start is not ours to know, and the smallest would go soonest. */
+    private static SegmentRecord oldest(List<SegmentRecord> segments) {
+        return segments.stream()
+                .min(Comparator.comparingLong(SegmentRecord::startOffset).thenComparingInt(SegmentRecord::sizeInBytes))
+                .orElseThrow();
+    }
+
+    /** Without Describe on the cluster, the size on disk is unknown, and we assume a full active segment. */
+    private static long onlyLocalBytes(List<SegmentRecord> segments, @Nullable PartitionLog log, TopicInfo topic) {
+        if (log == null || log.bytes() < 0 || log.localStart() < 0) {
+            return topic.segmentBytes();
+        }
+        long alsoTiered = 0;
+        long next = log.localStart();
+        for (SegmentRecord segment : segments) {
+            if (segment.startOffset() >= next) {
+                alsoTiered += segment.sizeInBytes();
+                next = segment.endOffset() + 1;
+            }
+        }
+        return Math.max(0, log.bytes() - alsoTiered);
+    }
+
+    private Loss loss(Need need, String otherCure) {
+        return new Loss(
+                Obstacle.Kind.SECOND_COPIES,
+                "without the plugin, Kafka would count " + Formats.bytes(need.countedTwice) + " of second copies in "
+                        + need.partition.topicPartition() + " towards retention.bytes, and delete the oldest records",
+                otherCure + ", or raise the limit until today's segments have expired. " + TopicRules.MANAGED_TOPICS
+                        + ":\nkafka-configs.sh " + run.options.brokers.forKafkasTools() + " --alter --topic "
+                        + need.partition.topic() + " --add-config retention.bytes=" + need.limit);
+    }
+}

@@ -1,0 +1,161 @@
+package dev.shelfmark.tool.rollback;
+
+import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.tool.migrate.comparison.ReadHole;
+import dev.shelfmark.tool.migrate.run.Migration;
+import dev.shelfmark.tool.migrate.shared.Obstacle;
+import dev.shelfmark.tool.migrate.shared.Obstacles;
+import dev.shelfmark.tool.storage.bucket.BucketOptions;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Acls;
+import dev.shelfmark.tool.support.kafka.TopicInfo;
+import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+
+/** Finds what would make Kafka's own manager lose records, and stops the rollback unless the operator has accepted that. */
+final class LossCheck {
+    static final String OPTION = "--accept-data-loss";
+
+    /** What the catalogue's segments say before the export, if the retirement is carried out. */
+    record Forecast(List<Loss> losses, CopyRetirement retirement) {}
+
+    private final Migration run;
+    private final Optional<BucketOptions> bucket;
+    private final boolean isAccepted;
+    private final Set<Loss> told = new HashSet<>();
+
+    LossCheck(Migration run, Optional<BucketOptions> bucket, boolean isAccepted) {
+        this.run = run;
+        this.bucket = bucket;
+        this.isAccepted = isAccepted;
+    }
+
+    /** Reads the whole catalogue, and changes nothing. */
+    Forecast beforeExport() {
+        return forecast(run.store, bucket, retirementAdvice());
+    }
+
+    /** Judges a copy of the metadata topic, whose second copies only the plugin still hides from retention. */
+    List<Loss> beforeRemoval(CatalogueStore topic) {
+        String raised = "Add " + OPTION + " if you have already raised the limit for these second copies";
+        return forecast(topic, Optional.empty(), raised).losses();
+    }
+
+    private Forecast forecast(CatalogueStore store, Optional<BucketOptions> objects, String otherCure) {
+        run.progress.line("looking for segments that would make Kafka's own manager lose records");
+        CountedSegments counted = new CountedSegments(run, store);
+        Map<Uuid, TopicInfo> topics = run.kafka.topics();
+        List<TopicIdPartition> all = counted.partitions(topics);
+        List<TopicIdPartition> tiered =
+                all.stream().filter(each -> isTiered(each, topics)).toList();
+        RevivedRows revived = new RevivedRows(
+                run,
+                counted,
+                tiered.stream()
+                        .filter(each -> EarlyExpiry.isLimited(topics.get(each.topicId())))
+                        .toList());
+        OverlapSearch search = new OverlapSearch();
+        counted.readEach(tiered, (partition, segments) -> {
+            revived.add(partition, segments);
+            search.add(partition, segments);
+        });
+
+        List<Loss> found = new ArrayList<>();
+        hiddenTopics(all, topics).ifPresent(found::add);
+        // By default, that is four of Kafka's retention cycles.
+        revived.await(isAccepted ? Duration.ZERO : run.options.deadline().multipliedBy(2))
+                .ifPresent(found::add);
+        List<Overlap> overlaps = search.finish(run.kafka);
+        CopyRetirement retirement = new CopyRetirement(run, overlaps, objects);
+        found.addAll(new EarlyExpiry(run, counted).find(overlaps, retirement.planned(), topics, otherCure));
+        return new Forecast(found, retirement);
+    }
+
+    static boolean isTiered(TopicIdPartition partition, Map<Uuid, TopicInfo> topics) {
+        TopicInfo topic = topics.get(partition.topicId());
+        return topic != null && topic.tiered();
+    }
+
+    private Optional<Loss> hiddenTopics(List<TopicIdPartition> partitions, Map<Uuid, TopicInfo> topics) {
+        Map<Uuid, String> unlisted = new HashMap<>();
+        partitions.forEach(partition -> unlisted.put(partition.topicId(), partition.topic()));
+        unlisted.keySet().removeAll(topics.keySet());
+        if (unlisted.isEmpty()) {
+            return Optional.empty();
+        }
+        Set<String> hidden = new TreeSet<>();
+        run.kafka.topicStatuses(unlisted).forEach((id, status) -> {
+            if (status.presence() == Presence.HIDDEN) {
+                hidden.add(unlisted.getOrDefault(id, id.toString()));
+            }
+        });
+        return hidden.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Loss(
+                        Obstacle.Kind.HIDDEN_TOPICS,
+                        "this login may not describe " + Obstacles.some(hidden)
+                                + ", so it is unknown whether Kafka's own manager would keep their tiered records",
+                        "If these topics were deleted, add " + OPTION
+                                + ". Otherwise, use a login that may describe them. " + Acls.ADVICE + "."));
+    }
+
+    /**
+     * Stops the rollback if what has been exported loses records. Brokers may have added second copies since the
+     * retirement, and only a new export can leave these out. Expired rows are not judged again, because deletions pause
+     * with the uploads.
+     */
+    void requireSafeExport(OverlapSearch search, List<ReadHole> holes) {
+        Map<Uuid, TopicInfo> topics = run.kafka.topics();
+        List<Loss> found = new ArrayList<>(new EarlyExpiry(run, new CountedSegments(run, run.store))
+                .find(search.finish(run.kafka), Set.of(), topics, retirementAdvice()));
+        HiddenOffsets.find(
+                        run.kafka,
+                        holes.stream()
+                                .filter(hole -> isTiered(hole.partition(), topics))
+                                .toList(),
+                        retirementAdvice() + ", or stay with the catalogue until these records have expired.")
+                .ifPresent(found::add);
+        require(found);
+    }
+
+    private String retirementAdvice() {
+        return bucket.isPresent()
+                ? "Run the command again, which retires new second copies if 'shelfmark check' finds their segments intact"
+                : "Add the bucket to the configuration file (docs/reference/bucket.md), so that the command can retire"
+                        + " the second copies";
+    }
+
+    /** Returns a loss as an error, or as a warning if the operator has accepted it. */
+    Obstacle asObstacle(Loss loss) {
+        return isAccepted
+                ? Obstacle.warning(loss.kind(), loss.problem(), "You have accepted this with " + OPTION)
+                : loss.asError();
+    }
+
+    /** Fails if there is a loss. If the operator has accepted losses, prints each one once. */
+    void require(List<Loss> losses) {
+        if (isAccepted || losses.isEmpty()) {
+            losses.stream()
+                    .filter(told::add)
+                    .forEach(loss -> run.progress.warning(asObstacle(loss).text()));
+            return;
+        }
+        run.progress.note("in an emergency, " + OPTION + " continues in spite of what follows");
+        if (losses.size() == 1) {
+            throw CommandException.refused(losses.get(0).problem()).withSteps(Loss.cures(losses));
+        }
+        losses.forEach(loss -> run.progress.line("error: " + loss.problem()));
+        throw CommandException.refused("Kafka's own manager would lose records, as the errors above explain")
+                .withSteps(Loss.cures(losses));
+    }
+}

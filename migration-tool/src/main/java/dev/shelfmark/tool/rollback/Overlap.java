@@ -1,0 +1,53 @@
+package dev.shelfmark.tool.rollback;
+
+import dev.shelfmark.catalogue.rules.SmallestCover;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.tool.check.snapshot.RecordSet;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.apache.kafka.common.TopicIdPartition;
+
+/**
+ * The segments of a partition that share records with others.
+ *
+ * @param segments only those that the log {@linkplain LeaderLog#contains contains}. Kafka does not count the others, and
+ *     they cannot stand in for a live segment, although an abandoned segment may well have all of its offsets
+ */
+record Overlap(TopicIdPartition partition, LeaderLog log, List<SegmentRecord> segments) {
+
+    /** Returns the segments that Kafka's own manager counts towards {@code retention.bytes}, and the plugin does not. */
+    List<SegmentRecord> secondCopies() {
+        return SmallestCover.OF_ROWS.secondCopies(segments.stream(), log.start());
+    }
+
+    long bytesOfSecondCopies() {
+        return bytes(secondCopies());
+    }
+
+    /** Returns the finished segments whose records the smallest cover of intact segments has, in every epoch. */
+    List<SegmentRecord> dispensable(Predicate<SegmentRecord> isIntact) {
+        List<SegmentRecord> intact = segments.stream()
+                .filter(SegmentRecord::finished)
+                .filter(isIntact)
+                .toList();
+        Set<SegmentRecord> kept = new HashSet<>(intact);
+        SmallestCover.OF_ROWS.secondCopies(intact.stream(), log.start()).forEach(kept::remove);
+        RecordSet records = new RecordSet();
+        kept.forEach(records::add);
+        return segments.stream()
+                .filter(segment -> segment.finished() && !kept.contains(segment))
+                .filter(segment -> records.covers(segment, log.start()))
+                .toList();
+    }
+
+    Overlap keeping(Predicate<SegmentRecord> wanted) {
+        return new Overlap(partition, log, segments.stream().filter(wanted).toList());
+    }
+
+    static long bytes(Collection<SegmentRecord> segments) {
+        return segments.stream().mapToLong(SegmentRecord::sizeInBytes).sum();
+    }
+}

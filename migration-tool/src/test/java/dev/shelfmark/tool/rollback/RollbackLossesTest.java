@@ -1,0 +1,419 @@
+package dev.shelfmark.tool.rollback;
+
+import static dev.shelfmark.tool.AuditFixture.finished;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.admin.CatalogueListing.Kept;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.AuditFixture;
+import dev.shelfmark.tool.Shell.Result;
+import dev.shelfmark.tool.check.AivenObjects;
+import dev.shelfmark.tool.migrate.MigratingCluster;
+import dev.shelfmark.tool.migrate.importer.EventDecoder;
+import dev.shelfmark.tool.support.kafka.MemoryBrokers;
+import dev.shelfmark.tool.support.kafka.PartitionLog;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.server.log.remote.metadata.storage.KafkaCache;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A rollback hands Kafka's own manager nothing that makes it lose records. A record takes ten bytes. */
+class RollbackLossesTest extends MigratingCluster {
+    private static final String EMERGENCY = "--accept-data-loss";
+    private static final Pattern LIMIT =
+            Pattern.compile("kafka-configs.sh .* --alter --topic orders --add-config retention.bytes=(\\d+)");
+
+    private final Path bucket;
+    private final AuditFixture rows;
+    private final TopicIdPartition orders;
+
+    RollbackLossesTest(@TempDir Path directory) throws IOException {
+        super(directory);
+        migrate().exits(0);
+        bucket = Files.createDirectory(directory.resolve("bucket"));
+        rows = AuditFixture.of(shell.store(), "orders", 0);
+        orders = new TopicIdPartition(KafkaMapping.uuid(rows.key().topicId()), 0, "orders");
+        limit(-1);
+    }
+
+    private void nameTheBucket() throws IOException {
+        shell.configure("bucket=" + bucket);
+    }
+
+    /** The leader has 50 bytes on its disk, beyond all segments. */
+    private void limit(long bytes) {
+        limit(bytes, 50);
+    }
+
+    private void limit(long bytes, long onDisk) {
+        var topic = MemoryBrokers.tiered("orders", "retention.bytes=" + bytes, "segment.bytes=100");
+        shell.brokers.topics.put(orders.topicId(), topic);
+        shell.brokers.logs.put(
+                orders, new PartitionLog(orders.topicPartition(), topic, 1, 0, 900, 905, 905, onDisk, -1));
+    }
+
+    private SegmentRecord tier(long start, long end) {
+        return tier(finished(0, start, end));
+    }
+
+    private SegmentRecord tier(long start, long end, Map<Integer, Long> epochs) {
+        return tier(AuditFixture.segment(SegmentState.COPY_SEGMENT_FINISHED, start, end, epochs, Duration.ofDays(30)));
+    }
+
+    private SegmentRecord tier(SegmentRecord unsized) {
+        int bytes = 10 * (int) (unsized.endOffset() - unsized.startOffset() + 1);
+        SegmentRecord segment = unsized.toBuilder().sizeInBytes(bytes).build();
+        rows.put(segment);
+        try {
+            Files.createDirectories(object(segment, "log").getParent());
+            Files.write(object(segment, "log"), new byte[bytes]);
+            Files.write(object(segment, "indexes"), new byte[300]);
+            Files.write(
+                    object(segment, "rsm-manifest"),
+                    AivenObjects.manifest("orders", rows.key().topicId(), 0, segment, true, bytes));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return segment;
+    }
+
+    private Path object(SegmentRecord segment, String file) {
+        return bucket.resolve(AivenObjects.key("orders", rows.key().topicId(), 0, segment, file));
+    }
+
+    /** Leaders with small and large segments have taken turns. Returns the segments that hold each record once. */
+    private List<SegmentRecord> tierWithSecondCopies() {
+        tier(0, 9);
+        tier(10, 19);
+        SegmentRecord first = tier(0, 24);
+        tier(20, 29);
+        tier(30, 39);
+        return List.of(first, tier(25, 49));
+    }
+
+    private KafkaCache kafkasCache() {
+        KafkaCache cache = new KafkaCache(orders);
+        EventDecoder decoder = new EventDecoder(unreadable -> false);
+        shell.brokers.records().stream()
+                .flatMap(record -> decoder.decode(record, reason -> {}).stream())
+                .filter(event -> event.metadata().topicIdPartition().equals(orders))
+                .forEach(event -> cache.handle(event.metadata()));
+        return cache;
+    }
+
+    private void assertKafkaHasOnly(List<SegmentRecord> segments) {
+        assertThat(now().state()).isEqualTo(ClusterState.BRIDGED);
+        assertThat(kafkasCache().segments().keySet().stream().map(KafkaMapping::uuid))
+                .containsExactlyInAnyOrderElementsOf(
+                        segments.stream().map(SegmentRecord::segmentId).toList());
+    }
+
+    private List<UUID> liveRows() {
+        List<UUID> ids = new ArrayList<>();
+        shell.store().listing().segments(rows.key(), Kept.LIVE).forEach(row -> ids.add(row.segmentId()));
+        return ids;
+    }
+
+    /** Returns the error, which ends the output. */
+    private String assertStopped(Result result) {
+        result.exits(1);
+        assertThat(now().state()).isEqualTo(ClusterState.READY);
+        assertThat(now().migrating()).isFalse();
+        assertThat(marked()).hasSize(3);
+        return result.err().substring(result.err().indexOf("shelfmark: error"));
+    }
+
+    private static String lastLine(Result result) {
+        return result.err().lines().reduce("", (earlier, later) -> later);
+    }
+
+    private static long advisedLimit(String line) {
+        Matcher advice = LIMIT.matcher(line);
+        assertThat(advice.find()).as("a command in %s", line).isTrue();
+        return Long.parseLong(advice.group(1));
+    }
+
+    @Test
+    void secondCopiesStayBehindAndTheClusterCanBeMigratedAgain() throws IOException {
+        nameTheBucket();
+        List<SegmentRecord> kept = tierWithSecondCopies();
+        limit(560);
+
+        assertThat(rollback().exits(0).err()).contains("retired 4 second copies (400 B)", "shelfmark clean");
+
+        assertKafkaHasOnly(kept);
+        KafkaCache cache = kafkasCache();
+        for (long offset = 0; offset < 50; offset++) {
+            assertThat(cache.lookup(0, offset)).isPresent();
+        }
+        assertThat(migrate().exits(0).err()).contains("5 partitions match");
+    }
+
+    @Test
+    void aDryRunListsTheSecondCopiesAndRetiresNone() throws IOException {
+        nameTheBucket();
+        tierWithSecondCopies();
+        limit(560);
+
+        assertThat(rollback("--dry-run").exits(0).err()).contains("would retire 4 second copies", "orders-0");
+
+        assertThat(liveRows()).hasSize(6);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"missing", "truncated"})
+    void theOnlyIntactSegmentIsNeverTheOneThatIsRetired(String damage) throws IOException {
+        nameTheBucket();
+        SegmentRecord damaged = tier(0, 9);
+        SegmentRecord intact = tier(0, 9);
+        if (damage.equals("missing")) {
+            Files.delete(object(damaged, "log"));
+        } else {
+            Files.write(object(damaged, "log"), new byte[7]);
+        }
+
+        rollback().exits(0);
+
+        assertKafkaHasOnly(List.of(intact));
+    }
+
+    /** The new leader had the records up to offset 14, and has other records from there on. */
+    @Test
+    void afterAnUncleanElectionTheLiveSegmentsStay() throws IOException {
+        nameTheBucket();
+        List<SegmentRecord> all = List.of(
+                tier(0, 9), tier(10, 29), tier(10, 14), tier(15, 19, Map.of(1, 15L)), tier(20, 24, Map.of(1, 20L)));
+        tier(20, 22, Map.of(1, 20L));
+        shell.brokers.epochEnds.putAll(Map.of(0, 15L, 1, 905L));
+        limit(310);
+
+        rollback().exits(0);
+
+        assertKafkaHasOnly(all);
+        migrate().exits(0);
+    }
+
+    /** A second unclean election has brought the first leader back, so epoch 1 is the abandoned one. */
+    @Test
+    void aSegmentWithAnEpochThatTheLogLacksCoversNothing() throws IOException {
+        nameTheBucket();
+        SegmentRecord abandoned = tier(0, 19, Map.of(0, 0L, 1, 10L));
+        List<SegmentRecord> all = List.of(abandoned, tier(0, 9), tier(10, 29));
+        shell.brokers.epochEnds.putAll(Map.of(0, 30L, 1, 30L));
+
+        rollback().exits(0);
+
+        assertKafkaHasOnly(all);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {50, -1})
+    void withoutTheBucketItStopsWithALimitThatLetsItPass(long onDisk) {
+        tierWithSecondCopies();
+        limit(560, onDisk);
+        long records = shell.brokers.size();
+
+        assertThat(rollback("--dry-run", "--output=json").exits(1).values("kind"))
+                .contains("SECOND_COPIES");
+        Result stopped = rollback();
+        String last = lastLine(stopped);
+
+        assertThat(assertStopped(stopped)).contains("400 B", "Add the bucket");
+        assertThat(advisedLimit(last)).isEqualTo(960);
+        assertThat(shell.brokers.size()).isEqualTo(records);
+        assertThat(liveRows()).hasSize(6);
+
+        limit(advisedLimit(last), onDisk);
+        rollback().exits(0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {-1, 851})
+    void secondCopiesThatMakeKafkaDeleteNothingAreNoObstacle(long limit) {
+        tierWithSecondCopies();
+        limit(limit);
+
+        rollback().exits(0);
+    }
+
+    /** The plugin counts both of these segments too, so Kafka's own manager changes nothing. */
+    @Test
+    void aFullTopicWhoseSegmentsOverlapInPartIsNoObstacle() {
+        tier(0, 14);
+        tier(10, 29);
+        limit(100);
+
+        rollback().exits(0);
+    }
+
+    @Test
+    void aBucketThatCannotBeReadDoesNotCloseTheWayBack() throws IOException {
+        shell.configure("bucket=" + bucket.resolve("missing"));
+        tierWithSecondCopies();
+
+        rollback().exits(0);
+
+        assertThat(liveRows()).hasSize(6);
+    }
+
+    /** Its export would evict the longer segment from Kafka's cache, and its deletion would not bring that back. */
+    @Test
+    void aSecondCopyThatFinishesDuringTheRollbackIsRetiredByTheNextRun() throws IOException {
+        nameTheBucket();
+        SegmentRecord whole = tier(10, 19);
+        shell.provider.beforeRecord = next -> {
+            if (next.state() == ClusterState.DRAINING_TO_BRIDGED && liveRows().size() == 1) {
+                tier(10, 14);
+            }
+        };
+
+        assertThat(assertStopped(rollback())).contains("would not find offsets 15 to 19 of orders-0");
+
+        shell.provider.beforeRecord = next -> {};
+        rollback().exits(0);
+        assertKafkaHasOnly(List.of(whole));
+        assertThat(kafkasCache().lookup(0, 17)).isPresent();
+    }
+
+    @Test
+    void aSecondCopyThatFinishesDuringTheRollbackCountsTowardsTheLimit() {
+        tier(0, 9);
+        limit(150);
+        shell.provider.beforeRecord = next -> {
+            if (next.state() == ClusterState.DRAINING_TO_BRIDGED) {
+                tier(0, 9);
+            }
+        };
+
+        assertThat(advisedLimit(assertStopped(rollback()))).isEqualTo(250);
+    }
+
+    @Test
+    void aSecondCopyInDeletionHidesNothing() {
+        tier(0, 19);
+        SegmentRecord copy = tier(0, 9);
+        rows.put(copy.toBuilder()
+                .state(SegmentState.DELETE_SEGMENT_STARTED)
+                .finishedVersion(2)
+                .build());
+        shell.logStart("orders", 0, 12, 0);
+
+        rollback().exits(0);
+
+        assertThat(kafkasCache().lookup(0, 15)).isPresent();
+    }
+
+    @Test
+    void hiddenOffsetsStopEvenTheRehearsalUntilTheyHaveExpired() {
+        tier(10, 19);
+        tier(10, 14);
+
+        assertThat(assertStopped(rollback("--prepare-only"))).contains("offsets 15 to 19 of orders-0", "bucket");
+
+        shell.logStart("orders", 0, 20, 0);
+        rollback().exits(0);
+    }
+
+    @Test
+    void revivedRowsStopItIfTheyCountTowardsALimit() {
+        tier(0, 9);
+        tier(10, 19);
+        shell.logStart("orders", 0, 10, 0);
+        limit(150);
+        deadline = "1";
+
+        assertThat(assertStopped(rollback())).contains("1 expired segment (100 B)", "orders-0");
+
+        limit(-1);
+        deadline = "60";
+        rollback().exits(0);
+    }
+
+    @Test
+    void itWaitsForADeletionThatIsUnderWay() {
+        SegmentRecord expired = tier(0, 9);
+        SegmentRecord live = tier(10, 19);
+        shell.logStart("orders", 0, 10, 0);
+        limit(150);
+        Thread broker = new Thread(() -> {
+            Deadline.in(Duration.ofMinutes(1))
+                    .await(() -> shell.latestErr.toString().contains("waiting: brokers have yet to delete"));
+            rows.put(AuditFixture.copy(expired, SegmentState.DELETE_SEGMENT_FINISHED, 0));
+        });
+        broker.start();
+
+        rollback().exits(0);
+
+        assertKafkaHasOnly(List.of(live));
+    }
+
+    @Test
+    void oneOptionPassesAllObstaclesWithoutATerminal() {
+        tier(0, 9);
+        tier(10, 19);
+        tier(10, 14);
+        shell.logStart("orders", 0, 10, 0);
+        limit(100);
+        deadline = "1";
+        assertThat(rollback().exits(1).err()).contains(EMERGENCY);
+        deadline = "60";
+
+        assertThat(String.join("\n", rollback(EMERGENCY).exits(0).warnings()))
+                .contains("1 expired segment", "second copies", "would not find offsets 15 to 19");
+
+        assertThat(now().state()).isEqualTo(ClusterState.BRIDGED);
+    }
+
+    @Test
+    void aTopicThatThisLoginCannotSeeStopsIt() {
+        tier(0, 9);
+        shell.brokers.hidden.add("orders");
+
+        assertThat(assertStopped(rollback())).contains("orders", "acls.md");
+
+        shell.brokers.hidden.clear();
+        shell.brokers.topics.remove(orders.topicId());
+        rollback().exits(0);
+    }
+
+    @Test
+    void aMetadataTopicThatCanLoseRecordsStopsIt() {
+        shell.brokers.uncleanElection = true;
+
+        assertThat(assertStopped(rollback())).contains("unclean.leader.election.enable");
+
+        shell.brokers.uncleanElection = false;
+        rollback().exits(0);
+    }
+
+    @Test
+    void theRemovalOfThePluginIsNotAdvisedOnceTheTopicHasFilledUp() {
+        tierWithSecondCopies();
+        limit(2000);
+        rollback().exits(0);
+        limit(560);
+
+        Result again = rollback().exits(1);
+
+        assertThat(again.nextSteps()).isEmpty();
+        limit(advisedLimit(lastLine(again)));
+        assertThat(lastLine(rollback().exits(0))).contains("remove the plugin");
+    }
+}
