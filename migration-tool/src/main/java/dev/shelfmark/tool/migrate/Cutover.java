@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,7 @@ final class Cutover implements Switchover.Work {
     private final Set<String> positionsToSkip;
     private final Supplier<@Nullable BucketComparison> bucket;
     private final HiddenTopics hidden;
+    private final UnknownUploads unknownUploads;
     private final EventDecoder decoder;
     private Duration verifying = Duration.ZERO;
     private Deadline renewal = Deadline.in(RENEWAL);
@@ -53,18 +55,21 @@ final class Cutover implements Switchover.Work {
      * Prepares a cutover without changing anything.
      *
      * @param positionsToSkip the unreadable records to skip, each as "partition:offset"
+     * @param unknownTopics the topics that may upload although the brokers do not list them
      * @param bucket opens the bucket in which to look for missing records, or returns null if none is configured
      */
     Cutover(
             Migration run,
             SkippedEvents skipped,
             Set<String> positionsToSkip,
+            Set<String> unknownTopics,
             Supplier<@Nullable BucketComparison> bucket) {
         this.run = run;
         this.bucket = bucket;
         this.skipped = skipped;
         this.positionsToSkip = positionsToSkip;
         this.hidden = new HiddenTopics(run);
+        this.unknownUploads = new UnknownUploads(run, unknownTopics);
         this.decoder = new EventDecoder(this::skips, hidden::observe);
     }
 
@@ -116,9 +121,13 @@ final class Cutover implements Switchover.Work {
             requireNoMissingOffsets();
         }
         try (BulkLoader loader = run.state.claim()) {
-            MetadataTopic imported = catchUp(loader);
+            catchUp(loader);
+            // After the marker, stopping would help nobody, and would keep this cluster's uploads paused.
+            if (reversible()) {
+                unknownUploads.requireNone(() -> catchUp(loader));
+            }
             if (verifying.multipliedBy(2).compareTo(run.options.deadline()) < 0) {
-                verify(loader, imported);
+                verify(loader, catchUp(loader));
             } else {
                 run.progress.note("the last records will be imported but not compared, because a comparison takes "
                         + verifying.toSeconds() + " s, which is more than half of --deadline");
@@ -188,6 +197,7 @@ final class Cutover implements Switchover.Work {
     public void catchUp() {
         requireNoMissingOffsets();
         importNewRecords();
+        unknownUploads.requireNone(this::importNewRecords);
     }
 
     private void requireNoMissingOffsets() {

@@ -96,6 +96,15 @@ public final class MigrateCommand extends ToolCommand {
     private Set<String> positionsToSkip = new TreeSet<>();
 
     @Option(
+            names = UnknownUploads.OPTION,
+            paramLabel = "TOPIC",
+            split = ",",
+            description =
+                    "Continue although the metadata topic has recent uploads of these topics, which the brokers do"
+                            + " not show to this login. You confirm that no other cluster uses the metadata topic.")
+    private Set<String> unknownTopics = new TreeSet<>();
+
+    @Option(
             names = "--skipped-events",
             paramLabel = "FILE",
             description = "Append the events that the import skips to FILE, as JSON lines. The default is"
@@ -130,7 +139,7 @@ public final class MigrateCommand extends ToolCommand {
             if (run.state.record().state() == ClusterState.IMPORTING) {
                 requireUsable(run, brokerFiles);
             }
-            migrate(run, new Cutover(run, skipped, positionsToSkip, this::openBucket));
+            migrate(run, new Cutover(run, skipped, positionsToSkip, unknownTopics, this::openBucket));
         }
     }
 

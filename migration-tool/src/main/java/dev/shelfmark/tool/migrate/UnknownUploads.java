@@ -1,0 +1,110 @@
+package dev.shelfmark.tool.migrate;
+
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.admin.CatalogueListing.Kept;
+import dev.shelfmark.store.admin.ListedPartition;
+import dev.shelfmark.tool.migrate.run.Migration;
+import dev.shelfmark.tool.support.console.Shell;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Acls;
+import dev.shelfmark.tool.support.kafka.MetadataTopic;
+import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.kafka.common.Uuid;
+
+/**
+ * Finds topics that keep uploading although these brokers do not know them. They may belong to a second cluster that
+ * keeps its metadata in this cluster's topic, and whose manager the cutover marker would stop.
+ *
+ * <p>A deleted topic is just as unknown, but Kafka begins to delete all of its segments at once, and misses at most the
+ * one upload that was under way in each partition.
+ */
+final class UnknownUploads {
+    static final String OPTION = "--accept-unknown-topics";
+
+    /** A partition may upload only a few times an hour, so we cannot wait for the next upload, and go by the last ones. */
+    private static final Duration RECENTLY = Duration.ofHours(1);
+
+    private static final Duration FOR_A_DELETION_TO_BEGIN = Duration.ofSeconds(3);
+
+    private final Migration run;
+    private final Set<String> accepted;
+
+    UnknownUploads(Migration run, Set<String> accepted) {
+        this.run = run;
+        this.accepted = accepted;
+    }
+
+    /**
+     * Fails if the import has brought recent uploads of unknown topics.
+     *
+     * @param catchUp imports the newest records, for a second look
+     */
+    void requireNone(Runnable catchUp) {
+        if (find().isEmpty()) {
+            return;
+        }
+        run.cancellation.pause(FOR_A_DELETION_TO_BEGIN);
+        catchUp.run();
+        Set<String> names = find();
+        if (names.isEmpty()) {
+            return;
+        }
+        Set<String> all = new TreeSet<>(names);
+        all.addAll(accepted);
+        throw CommandException.refused(MetadataTopic.NAME + " has received uploads within the last hour for topics that"
+                        + " the brokers do not show to this login: " + String.join(", ", names)
+                        + ". If a second cluster keeps its metadata there, a cutover would stop its tiered storage")
+                .withSteps(List.of(
+                        "Look for a cluster whose rlmm.config.remote.log.metadata.common.client.bootstrap.servers names"
+                                + " these brokers. Migrate only when that cluster no longer uses their topic.",
+                        "ACLs may be hiding topics of this cluster. In that case, use a login that may describe them. "
+                                + Acls.ADVICE + ".",
+                        "If you are sure that no other cluster uses the metadata topic, add " + OPTION + " "
+                                + Shell.quote(String.join(",", all))));
+    }
+
+    private Set<String> find() {
+        Set<Uuid> known = run.kafka.topics().keySet();
+        Map<Uuid, String> uploading = new HashMap<>();
+        for (ListedPartition partition :
+                run.store.listing().partitions(run.clusterId).beforeEachPage(run.cancellation::check)) {
+            Uuid id = KafkaMapping.uuid(partition.key().topicId());
+            if (partition.liveSegments() > 1
+                    && !known.contains(id)
+                    && !uploading.containsKey(id)
+                    && !accepted.contains(partition.topicName())
+                    && keepsUploading(partition)) {
+                uploading.put(id, partition.topicName());
+            }
+        }
+        Set<String> names = new TreeSet<>();
+        if (!uploading.isEmpty()) {
+            // A topic may have been created since we listed them.
+            run.kafka.topicStatuses(uploading).forEach((id, status) -> {
+                if (status.presence() != Presence.PRESENT) {
+                    names.add(uploading.getOrDefault(id, id.toString()));
+                }
+            });
+        }
+        return names;
+    }
+
+    private boolean keepsUploading(ListedPartition partition) {
+        long finished = 0;
+        long newestMs = Long.MIN_VALUE;
+        for (SegmentRecord row : run.store.listing().segments(partition.key(), Kept.LIVE)) {
+            if (row.finished()) {
+                finished++;
+                newestMs = Math.max(newestMs, row.eventTimestampMs());
+            }
+        }
+        return finished > 1 && newestMs >= run.context.now().minus(RECENTLY).toEpochMilli();
+    }
+}
