@@ -22,6 +22,7 @@ import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.tool.migrate.shared.Obstacles;
 import dev.shelfmark.tool.migrate.strimzi.KafkaResource;
 import dev.shelfmark.tool.migrate.strimzi.Manifests;
+import dev.shelfmark.tool.migrate.switchover.ReplicaGuard;
 import dev.shelfmark.tool.migrate.switchover.Switchover;
 import dev.shelfmark.tool.setup.RoleOptions;
 import dev.shelfmark.tool.storage.bucket.BucketOptions;
@@ -232,6 +233,9 @@ public final class MigrateCommand extends ToolCommand {
                 throw run.state.wrongState();
             }
             work.prepare();
+            if (options.strimzi != null) {
+                new ReplicaGuard(run).requireWhole("do not apply the Kafka resource until this command succeeds");
+            }
             String next = options.strimzi == null
                     ? "run 'shelfmark topics' to see what was imported, and 'shelfmark migrate' to continue"
                     : "apply the Kafka resource with Shelfmark's lines, wait until it is ready, and then cut over";

@@ -4,6 +4,7 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.migrate.run.Migration;
 import dev.shelfmark.tool.migrate.run.TopicRules;
 import dev.shelfmark.tool.migrate.shared.Obstacle;
+import dev.shelfmark.tool.support.cluster.RetentionLimits;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
@@ -66,7 +67,7 @@ final class EarlyExpiry {
             long left = Overlap.bytes(segments)
                     + onlyLocalBytes(segments, logs.get(partition), topic)
                     - oldest(segments).sizeInBytes();
-            if (left >= topic.retentionBytes()) {
+            if (RetentionLimits.of(topic).isReachedBy(left)) {
                 long twice = overlap.bytesOfSecondCopies();
                 needs.merge(
                         topic.name(),

@@ -17,6 +17,7 @@ import dev.shelfmark.tool.migrate.run.MigrationOptions;
 import dev.shelfmark.tool.migrate.run.StateChanges;
 import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.tool.migrate.strimzi.KafkaResource;
+import dev.shelfmark.tool.migrate.switchover.ReplicaGuard;
 import dev.shelfmark.tool.migrate.switchover.Switchover;
 import dev.shelfmark.tool.storage.bucket.BucketOptions;
 import dev.shelfmark.tool.support.cli.ToolCommand;
@@ -185,7 +186,7 @@ public final class RollbackCommand extends ToolCommand {
         }
         if (switchover.moveWhenAllowed(work)) {
             switchover.confirm();
-            progress().next(NEXT);
+            adviseRemoval(run);
         }
     }
 
@@ -239,6 +240,15 @@ public final class RollbackCommand extends ToolCommand {
             topic.catchUp();
             losses.require(losses.beforeRemoval(topic.store()));
         }
+        adviseRemoval(run);
+    }
+
+    /** A late replica does not hold up the switch, because the plugin protects its records on either side. */
+    private void adviseRemoval(Migration run) {
+        run.cancellation.removeDeadline();
+        new ReplicaGuard(run)
+                .requireWhole(
+                        "the topic is the source of truth, but keep the plugin until 'shelfmark rollback' succeeds");
         progress().next(NEXT);
     }
 }

@@ -16,6 +16,8 @@ import picocli.CommandLine.Option;
 
 /** The options that {@code migrate} and {@code rollback} share. */
 public final class MigrationOptions {
+    public static final String ACCEPT_LATE = "--accept-late-replicas";
+
     @Mixin
     public final BrokerOptions brokers = new BrokerOptions();
 
@@ -72,6 +74,15 @@ public final class MigrationOptions {
     long acceptedMissing;
 
     @Option(
+            names = ACCEPT_LATE,
+            paramLabel = "TOPIC-PARTITION",
+            split = ",",
+            description =
+                    "Advise restarts although these partitions, such as orders-0, have late replicas that cannot be"
+                            + " cured. Such a replica deletes tiered records when it is elected.")
+    public Set<String> acceptedLate = new TreeSet<>();
+
+    @Option(
             names = "--metadata-topic-partitions",
             paramLabel = "N",
             description = "Create __remote_log_metadata if a ready cluster does not have it. N must equal"
@@ -114,6 +125,9 @@ public final class MigrationOptions {
 
         if (absent.stream().anyMatch(id -> id < 0)) {
             throw CommandException.usage("--absent takes broker ids, which must be 0 or more");
+        }
+        if (!acceptedLate.stream().allMatch(partition -> partition.matches(".+-\\d+"))) {
+            throw CommandException.usage(ACCEPT_LATE + " takes partitions, such as orders-0");
         }
         if (metadataTopicPartitions != null && metadataTopicPartitions < 1) {
             throw CommandException.usage("--metadata-topic-partitions must be 1 or more");

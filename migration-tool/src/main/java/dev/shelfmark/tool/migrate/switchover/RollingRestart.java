@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -58,12 +59,14 @@ final class RollingRestart {
     private static final int LOOKS_WHILE_CONNECTING = 3;
 
     private final Migration run;
+    private final ReplicaGuard replicas;
 
     /** For each broker, the number of consecutive calls to {@link #describe} in which it has looked faulty. */
     private final Map<Integer, Integer> faultyLooks = new TreeMap<>();
 
     RollingRestart(Migration run) {
         this.run = run;
+        this.replicas = new ReplicaGuard(run);
     }
 
     /**
@@ -166,7 +169,7 @@ final class RollingRestart {
                 .collect(Collectors.joining("; "));
     }
 
-    private static String advice(Map<Integer, Status> statuses) {
+    private String advice(Map<Integer, Status> statuses) {
         Set<Integer> inTrouble = with(Condition.TROUBLE, statuses);
         if (!inTrouble.isEmpty()) {
             return "do not restart another broker until you have fixed broker " + list(inTrouble);
@@ -175,6 +178,10 @@ final class RollingRestart {
         if (!waiting.isEmpty()) {
             return "wait for " + (waiting.size() == 1 ? "broker " : "brokers ") + list(waiting)
                     + " before you restart another broker";
+        }
+        Optional<ReplicaGuard.Objection> late = replicas.look();
+        if (late.isPresent()) {
+            return "do not restart any broker, because " + late.get().onOneLine();
         }
         if (!with(Condition.UNKNOWN, statuses).isEmpty()) {
             return "restart the next broker with the plugin only if all restarted brokers are healthy. A broker"

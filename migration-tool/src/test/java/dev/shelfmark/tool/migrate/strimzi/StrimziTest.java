@@ -30,6 +30,7 @@ import java.util.jar.JarOutputStream;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -145,6 +146,20 @@ final class StrimziTest extends MigratingCluster {
 
         assertThat(migrate(strimzi).exits(1).err()).contains(reason);
         assertUntouched();
+    }
+
+    @Test
+    void theRollIsNotAdvisedWhileAReplicaIsLate() {
+        TopicPartition late = history.partitions().get(0).topicPartition();
+        shell.brokers.replicas().makeLate(late, 2);
+
+        assertThat(migrate("--import-only", strimzi).exits(1).err()).contains("do not apply", late + " on broker 2");
+
+        shell.brokers.replicas().makeWhole(late, 2);
+        assertThat(migrate("--import-only", strimzi).exits(0).nextSteps())
+                .singleElement()
+                .asString()
+                .contains("apply the Kafka resource");
     }
 
     @Test

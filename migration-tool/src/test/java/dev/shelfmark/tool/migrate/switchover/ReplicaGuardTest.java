@@ -1,0 +1,89 @@
+package dev.shelfmark.tool.migrate.switchover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.Shell.Result;
+import dev.shelfmark.tool.migrate.MigratingCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Broker 2 has a late replica. */
+class ReplicaGuardTest extends MigratingCluster {
+    private static final String RESTART = "all replicas are in sync, so restart the next broker";
+    private static final String REMOVE = "remove the plugin's settings";
+
+    private final TopicPartition late;
+
+    ReplicaGuardTest(@TempDir Path directory) throws IOException {
+        super(directory);
+        late = history.partitions().get(0).topicPartition();
+        shell.brokers.replicas().makeLate(late, 2);
+    }
+
+    private List<String> adviceWhileBroker3LacksThePlugin(String... options) {
+        brokers.time = Shell.NOW;
+        brokers.modes.remove(3);
+        shell.brokers.settings.put(3, Map.of("remote.log.metadata.manager.class.name", "kafka.OwnManager"));
+        minutes = "0";
+        return migrate(options).exits(1).nextSteps();
+    }
+
+    @Test
+    void migrateAdvisesARestartOnlyOnceTheReplicaIsCured() {
+        assertThat(adviceWhileBroker3LacksThePlugin())
+                .singleElement()
+                .asString()
+                .contains("do not restart", "shelfmark replicas --cure", "--accept-late-replicas " + late);
+
+        shell.brokers.replicas().makeWhole(late, 2);
+        assertThat(adviceWhileBroker3LacksThePlugin())
+                .singleElement()
+                .asString()
+                .contains(RESTART);
+    }
+
+    @Test
+    void migrateGoesOnIfThePartitionIsAccepted() {
+        assertThat(adviceWhileBroker3LacksThePlugin("--accept-late-replicas", late.toString()))
+                .singleElement()
+                .asString()
+                .contains(RESTART);
+    }
+
+    @Test
+    void aRollbackSwitchesButAdvisesThePluginsRemovalOnlyOnceTheReplicaIsCured() {
+        migrate().exits(0);
+
+        for (Result stopped : List.of(rollback().exits(1), rollback().exits(1))) {
+            assertThat(stopped.nextSteps()).isEmpty();
+            assertThat(stopped.err()).contains(late + " on broker 2").endsWith("shelfmark replicas --cure\n");
+        }
+        assertThat(now().state()).isEqualTo(ClusterState.BRIDGED);
+        assertThat(rollback("--accept-late-replicas", late.toString()).exits(0).err())
+                .contains(REMOVE);
+
+        shell.brokers.replicas().makeWhole(late, 2);
+        assertThat(rollback().exits(0).err()).contains(REMOVE);
+    }
+
+    @Test
+    void aReplicaThatDoesNotAnswerCountsUnlessItsBrokerIsAbsent() {
+        migrate("--import-only").exits(0);
+        shell.brokers.replicas().silent.add(2);
+
+        assertThat(rollback().exits(1).err()).contains("broker 2 does not answer", "--absent");
+        assertThat(rollback("--absent", "2").exits(0).err()).contains(REMOVE);
+    }
+
+    @Test
+    void aTopicWithoutItsPartitionIsAUsageError() {
+        assertThat(migrate("--accept-late-replicas", "orders").exits(2).err()).contains("orders-0");
+    }
+}
