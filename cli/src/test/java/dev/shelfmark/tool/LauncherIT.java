@@ -69,4 +69,12 @@ final class LauncherIT {
         assertThat(run("SHELFMARK_JAVA_OPTS=-Xmx128m $0 " + arguments + " || exit 2", 2))
                 .containsPattern("(large|/dev/zero)\\b.*larger than the limit of 1 MiB");
     }
+
+    @Test
+    void onlyAShortCommandDoesWithoutTheSecondCompiler() {
+        String flags = "SHELFMARK_JAVA_OPTS=-XX:+PrintFlagsFinal $0 ";
+
+        assertThat(run(flags + "state", 2)).containsPattern("TieredStopAtLevel += 1");
+        assertThat(run(flags + "segments", 2)).containsPattern("TieredStopAtLevel += 4");
+    }
 }
