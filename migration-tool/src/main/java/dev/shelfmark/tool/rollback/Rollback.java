@@ -150,8 +150,7 @@ public final class Rollback implements Switchover.Work {
 
     /**
      * Replays what follows the cutover marker into Kafka's own cache, and writes the events that are missing. If a
-     * partition needs no events, we check that the cache and the catalogue give the same answers. Only the caches of
-     * one metadata partition are in memory at a time.
+     * partition needs no events, we check that the cache and the catalogue give the same answers.
      *
      * @return whether the export is complete, which means that there was nothing left to write and no partition changed
      *     in the meantime

@@ -1,5 +1,7 @@
 package dev.shelfmark.tool.migrate.comparison;
 
+import java.util.function.BooleanSupplier;
+import dev.shelfmark.tool.support.cli.Workers;
 import dev.shelfmark.catalogue.index.PartitionIndex;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionDeletion;
@@ -52,7 +54,7 @@ public final class Verification {
     /**
      * Prepares a comparison of the catalogue with the metadata topic.
      *
-     * @param checkCancelled is called often, and may throw to abort the comparison
+     * @param checkCancelled is called often and only on the caller's thread, and may throw to abort the comparison
      */
     public Verification(Migration run, EventDecoder decoder, Runnable checkCancelled) {
         this.run = run;
@@ -134,26 +136,36 @@ public final class Verification {
 
     /**
      * Replays the topic into Kafka's caches. After each metadata partition, it calls {@code each} with the caches and
-     * that partition's number.
+     * that partition's number. Another thread replays the next partition meanwhile, so the caches of two are in memory.
      */
     public void replay(MetadataTopic topic, ObjIntConsumer<Map<TopicIdPartition, KafkaCache>> each) {
         run.progress.startBar(topic.records());
-        try (MetadataReader reader = run.kafka.reader()) {
+        BooleanSupplier whileWaiting = () -> {
+            checkCancelled.run();
+            return false;
+        };
+        try (MetadataReader reader = run.kafka.reader();
+                Workers replaying = new Workers(1, 2, whileWaiting)) {
             for (Offsets offsets : topic.partitions()) {
-                Map<TopicIdPartition, KafkaCache> caches = new HashMap<>();
-                reader.read(offsets.partition(), offsets.start(), offsets.end(), (records, position) -> {
-                    for (MetadataRecord record : records) {
-                        decoder.decode(record, ignoredByKafka -> {}).ifPresent(read -> {
-                            TopicIdPartition partition = read.metadata().topicIdPartition();
-                            caches.computeIfAbsent(partition, KafkaCache::new).handle(read.metadata());
-                        });
-                    }
-                    run.progress.advance(records.size());
-                    checkCancelled.run();
-                });
-                each.accept(caches, offsets.partition());
+                replaying.start(() -> replay(reader, offsets), caches -> each.accept(caches, offsets.partition()));
             }
+            replaying.finish();
         }
+    }
+
+    private Map<TopicIdPartition, KafkaCache> replay(MetadataReader reader, Offsets offsets) {
+        Map<TopicIdPartition, KafkaCache> caches = new HashMap<>();
+        reader.read(offsets.partition(), offsets.start(), offsets.end(), (records, position) -> {
+            for (MetadataRecord record : records) {
+                decoder.decode(record, ignoredByKafka -> {}).ifPresent(read -> {
+                    TopicIdPartition partition = read.metadata().topicIdPartition();
+                    caches.computeIfAbsent(partition, KafkaCache::new).handle(read.metadata());
+                });
+            }
+            run.progress.advance(records.size());
+            run.cancellation.check();
+        });
+        return caches;
     }
 
     /**

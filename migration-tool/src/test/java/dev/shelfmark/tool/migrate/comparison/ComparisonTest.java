@@ -1,5 +1,13 @@
 package dev.shelfmark.tool.migrate.comparison;
 
+import java.util.Set;
+import java.util.ArrayList;
+import java.time.Duration;
+import java.util.concurrent.ConcurrentHashMap;
+import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.tool.migrate.RandomHistory;
+import dev.shelfmark.tool.migrate.importer.EventDecoder;
+import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
@@ -65,6 +73,33 @@ public final class ComparisonTest {
     /** Makes a pass of a rollback over a topic that has all events. Returns whether the pass found the topic complete. */
     private boolean rollbackPass(ImportFixture catalogue) {
         return new Rollback(catalogue.migration(topic), Map.of()).exportAndCompare(catalogue.verification(topic));
+    }
+
+    /** The claim's renewal is not thread-safe, and the check of a migration renews the claim. */
+    @Test
+    void theNextMetadataPartitionIsReplayedMeanwhileAndOnlyTheCallerChecks() {
+        MemoryBrokers wide = new MemoryBrokers(ImportFixture.CLUSTER, 3);
+        new RandomHistory(1, wide, 8, 4).write(300);
+        Set<Thread> checking = ConcurrentHashMap.newKeySet();
+        Verification verification = new Verification(
+                new ImportFixture(wide, directory).migration(wide),
+                new EventDecoder(unreadable -> false),
+                () -> checking.add(Thread.currentThread()));
+        MetadataTopic all = wide.upTo(Long.MAX_VALUE);
+        long ofTheFirstTwo = all.partitions().get(0).end() + all.partitions().get(1).end();
+        List<Integer> order = new ArrayList<>();
+
+        verification.replay(all, (caches, partition) -> {
+            if (partition == 0) {
+                Deadline.in(Duration.ofSeconds(20)).await(() -> wide.polled.get() >= ofTheFirstTwo);
+                assertThat(wide.polled).hasValue(ofTheFirstTwo);
+            }
+            assertThat(caches.keySet()).isNotEmpty().allMatch(each -> all.partitionOf(each) == partition);
+            order.add(partition);
+        });
+
+        assertThat(order).containsExactly(0, 1, 2);
+        assertThat(checking).containsExactly(Thread.currentThread());
     }
 
     /** Only partition 1 differs. */
