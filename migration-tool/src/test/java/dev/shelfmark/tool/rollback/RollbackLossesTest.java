@@ -320,6 +320,29 @@ class RollbackLossesTest extends MigratingCluster {
         assertThat(kafkasCache().lookup(0, 15)).isPresent();
     }
 
+    /** Tiering was turned off and on again, and the old segment's deletion has not finished. */
+    @Test
+    void onlyKafka39CountsASegmentInDeletion() {
+        rows.put(AuditFixture.copy(tier(0, 9), SegmentState.DELETE_SEGMENT_STARTED, 0));
+        tier(0, 9);
+        limit(150);
+        rollback("--dry-run").exits(0);
+
+        shell.brokers.kafka4 = false;
+        assertThat(advisedLimit(assertStopped(rollback()))).isEqualTo(250);
+    }
+
+    @Test
+    void aMetadataTopicWithOneReplicaStopsItOnlyIfTieredTopicsHaveMore() {
+        rollback("--dry-run").exits(0);
+
+        shell.brokers.replicas = List.of(1, 2);
+        shell.brokers.metadataReplicas = List.of(1);
+        assertThat(assertStopped(rollback())).contains("only one replica of __remote_log_metadata");
+
+        rollback(EMERGENCY).exits(0);
+    }
+
     @Test
     void hiddenOffsetsStopEvenTheRehearsalUntilTheyHaveExpired() {
         tier(10, 19);

@@ -125,6 +125,8 @@ public final class MemoryBrokers implements Brokers {
     public final EnumSet<AclOperation> denied = EnumSet.noneOf(AclOperation.class);
     /** The replicas of every partition. */
     public List<Integer> replicas = List.of(1);
+    /** The replicas of the metadata topic, if they differ. */
+    public @Nullable List<Integer> metadataReplicas;
     /** The leader of the metadata topic's partitions, or null for none. */
     public @Nullable Integer metadataLeader = 1;
 
@@ -607,7 +609,7 @@ public final class MemoryBrokers implements Brokers {
     public ClusterLayout layout() {
         List<ClusterLayout.Topic> all = new ArrayList<>();
         topics().forEach((id, topic) -> all.add(new ClusterLayout.Topic(
-                topic.name(), id, false, layoutOf(LED_PARTITIONS, leader), EnumSet.allOf(AclOperation.class), topic)));
+                topic.name(), id, false, layoutOf(LED_PARTITIONS, leader, replicas), EnumSet.allOf(AclOperation.class), topic)));
         if (hasMetadataTopic()) {
             Set<AclOperation> allowed = EnumSet.complementOf(denied);
             TopicInfo settings = allowed.contains(AclOperation.DESCRIBE_CONFIGS) ? upTo(0).settings() : null;
@@ -615,7 +617,7 @@ public final class MemoryBrokers implements Brokers {
                     MetadataTopic.NAME,
                     topicId,
                     false,
-                    layoutOf(partitions.size(), metadataLeader),
+                    layoutOf(partitions.size(), metadataLeader, metadataReplicas == null ? replicas : metadataReplicas),
                     allowed,
                     settings));
         }
@@ -625,12 +627,12 @@ public final class MemoryBrokers implements Brokers {
         return new ClusterLayout(Map.copyOf(registered), all, presence, hidden.isEmpty());
     }
 
-    private List<ClusterLayout.Partition> layoutOf(int count, @Nullable Integer ledBy) {
-        int inSync = (int) replicas.stream()
+    private List<ClusterLayout.Partition> layoutOf(int count, @Nullable Integer ledBy, List<Integer> holders) {
+        int inSync = (int) holders.stream()
                 .filter(id -> registered.getOrDefault(id, false))
                 .count();
         return IntStream.range(0, count)
-                .mapToObj(number -> new ClusterLayout.Partition(number, ledBy, replicas, inSync))
+                .mapToObj(number -> new ClusterLayout.Partition(number, ledBy, holders, inSync))
                 .toList();
     }
 
