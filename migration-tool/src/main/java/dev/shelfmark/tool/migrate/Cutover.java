@@ -120,13 +120,11 @@ final class Cutover implements Switchover.Work {
             requireNoMissingOffsets();
         }
         try (BulkLoader loader = run.state.claim()) {
-            catchUp(loader);
             // After the marker, stopping would help nobody, and would keep this cluster's uploads paused.
-            if (reversible()) {
-                unknownUploads.requireNone(() -> catchUp(loader));
-            }
+            MetadataTopic imported =
+                    reversible() ? unknownUploads.requireNoneIn(() -> catchUp(loader)) : catchUp(loader);
             if (verifying.multipliedBy(2).compareTo(run.options.deadline()) < 0) {
-                verify(loader, catchUp(loader));
+                verify(loader, imported);
             } else {
                 run.progress.note("the last records will be imported but not compared, because a comparison takes "
                         + verifying.toSeconds() + " s, which is more than half of --deadline");
@@ -195,8 +193,7 @@ final class Cutover implements Switchover.Work {
     @Override
     public void catchUp() {
         requireNoMissingOffsets();
-        importNewRecords();
-        unknownUploads.requireNone(this::importNewRecords);
+        unknownUploads.requireNoneIn(this::importNewRecords);
     }
 
     private void requireNoMissingOffsets() {
@@ -208,9 +205,9 @@ final class Cutover implements Switchover.Work {
         });
     }
 
-    private void importNewRecords() {
+    private MetadataTopic importNewRecords() {
         try (BulkLoader loader = run.state.claim()) {
-            catchUp(loader);
+            return catchUp(loader);
         }
     }
 

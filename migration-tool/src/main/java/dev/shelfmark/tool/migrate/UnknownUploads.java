@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -42,19 +43,21 @@ final class UnknownUploads {
     }
 
     /**
-     * Fails if the import has brought recent uploads of unknown topics.
+     * Imports the newest records, and fails if the catalogue then has recent uploads of unknown topics.
      *
-     * @param catchUp imports the newest records, for a second look
+     * @param catchUp the import, which runs twice if a topic may just have been deleted
+     * @return the result of the last import
      */
-    void requireNone(Runnable catchUp) {
-        if (find().isEmpty()) {
-            return;
-        }
-        run.cancellation.pause(FOR_A_DELETION_TO_BEGIN);
-        catchUp.run();
+    MetadataTopic requireNoneIn(Supplier<MetadataTopic> catchUp) {
+        MetadataTopic imported = catchUp.get();
         Set<String> names = find();
+        if (!names.isEmpty()) {
+            run.cancellation.pause(FOR_A_DELETION_TO_BEGIN);
+            imported = catchUp.get();
+            names = find();
+        }
         if (names.isEmpty()) {
-            return;
+            return imported;
         }
         Set<String> all = new TreeSet<>(names);
         all.addAll(accepted);

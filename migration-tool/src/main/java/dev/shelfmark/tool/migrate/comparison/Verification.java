@@ -1,7 +1,5 @@
 package dev.shelfmark.tool.migrate.comparison;
 
-import java.util.function.BooleanSupplier;
-import dev.shelfmark.tool.support.cli.Workers;
 import dev.shelfmark.catalogue.index.PartitionIndex;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionDeletion;
@@ -9,6 +7,7 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.migrate.importer.EventDecoder;
 import dev.shelfmark.tool.migrate.run.Migration;
+import dev.shelfmark.tool.support.cli.Workers;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.MetadataReader;
@@ -24,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.ObjIntConsumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;

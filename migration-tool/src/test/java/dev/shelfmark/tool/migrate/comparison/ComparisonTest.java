@@ -1,19 +1,12 @@
 package dev.shelfmark.tool.migrate.comparison;
 
-import java.util.Set;
-import java.util.ArrayList;
-import java.time.Duration;
-import java.util.concurrent.ConcurrentHashMap;
-import dev.shelfmark.retry.Deadline;
-import dev.shelfmark.tool.migrate.RandomHistory;
-import dev.shelfmark.tool.migrate.importer.EventDecoder;
-import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.shelfmark.compat.dynamodb.DynamoDbServer;
 import dev.shelfmark.compat.postgres.PostgresDatabase;
+import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.servers.PostgresServer;
 import dev.shelfmark.servers.StoreProviders;
 import dev.shelfmark.store.CatalogueStore;
@@ -25,16 +18,23 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.tool.migrate.ImportFixture;
+import dev.shelfmark.tool.migrate.RandomHistory;
+import dev.shelfmark.tool.migrate.importer.EventDecoder;
 import dev.shelfmark.tool.rollback.Rollback;
 import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
+import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.TopicIdPartition;
@@ -86,7 +86,8 @@ public final class ComparisonTest {
                 new EventDecoder(unreadable -> false),
                 () -> checking.add(Thread.currentThread()));
         MetadataTopic all = wide.upTo(Long.MAX_VALUE);
-        long ofTheFirstTwo = all.partitions().get(0).end() + all.partitions().get(1).end();
+        long ofTheFirstTwo =
+                all.partitions().get(0).end() + all.partitions().get(1).end();
         List<Integer> order = new ArrayList<>();
 
         verification.replay(all, (caches, partition) -> {

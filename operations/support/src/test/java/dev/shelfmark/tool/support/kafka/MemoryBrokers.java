@@ -609,7 +609,12 @@ public final class MemoryBrokers implements Brokers {
     public ClusterLayout layout() {
         List<ClusterLayout.Topic> all = new ArrayList<>();
         topics().forEach((id, topic) -> all.add(new ClusterLayout.Topic(
-                topic.name(), id, false, layoutOf(LED_PARTITIONS, leader, replicas), EnumSet.allOf(AclOperation.class), topic)));
+                topic.name(),
+                id,
+                false,
+                layoutOf(LED_PARTITIONS, leader, replicas),
+                EnumSet.allOf(AclOperation.class),
+                topic)));
         if (hasMetadataTopic()) {
             Set<AclOperation> allowed = EnumSet.complementOf(denied);
             TopicInfo settings = allowed.contains(AclOperation.DESCRIBE_CONFIGS) ? upTo(0).settings() : null;
