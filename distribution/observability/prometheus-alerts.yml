@@ -99,9 +99,18 @@ groups:
             {{ if eq $labels.kind "UPLOADS_BEHIND" }}uploads do not keep up{{ else }}records are kept for longer than its retention allows{{ end }}
           description: "The monitor's log says why, for example because of the copy quota or a timestamp in the future."
           runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#{{ $labels.kind | toLower }}"
+      - alert: ShelfmarkLateReplica
+        # Two rounds must agree, because one may fall into a slow join. An election changes the severity, but not the alert.
+        expr: group by (namespace, cluster, topic) (shelfmark_findings{kind="LATE_REPLICA"} > 0)
+        for: 6m
+        labels: {severity: critical}
+        annotations:
+          summary: "Topic {{ $labels.topic }} in cluster {{ $labels.cluster }}: a replica is late, and can lose tiered records when it leads"
+          description: "Restart no broker. 'shelfmark replicas' names the replicas, and 'shelfmark replicas --cure' replaces them."
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#late_replica"
       # The next two rules select by severity, so that every other serious finding fires an alert too, whatever its kind.
       - alert: ShelfmarkCheckFoundLoss
-        expr: shelfmark_findings{severity="loss",kind!="UNREADABLE_TOPIC"} > 0
+        expr: shelfmark_findings{severity="loss",kind!~"UNREADABLE_TOPIC|LATE_REPLICA"} > 0
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -117,7 +126,7 @@ groups:
           runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#{{ $labels.kind | toLower }}"
       - alert: ShelfmarkCheckFoundError
         # Two rounds must agree, because one round may fall into the few seconds of a cutover or a restart.
-        expr: shelfmark_findings{severity="error",kind!~"READ_TIMEOUT|STALLED_UPLOAD|STALLED_DELETION"} > 0
+        expr: shelfmark_findings{severity="error",kind!~"LATE_REPLICA|READ_TIMEOUT|STALLED_UPLOAD|STALLED_DELETION"} > 0
         for: 6m
         labels: {severity: critical}
         annotations:

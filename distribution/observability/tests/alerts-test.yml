@@ -414,6 +414,28 @@ tests:
               summary: "Cluster c: a broker tiers nothing (BROKER_NOT_TIERING)"
               description: "The monitor's log has an example. 'shelfmark check --only BROKER_NOT_TIERING' with the same brokers and bucket names the broker or partition, and the next step."
               runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#broker_not_tiering"
+  - name: a late follower that is elected, and a slow join that one round has seen
+    interval: 1m
+    input_series:
+      - series: shelfmark_findings{cluster="c",topic="orders",kind="LATE_REPLICA",severity="error"}
+        values: 1x9 stale
+      - series: shelfmark_findings{cluster="c",topic="orders",kind="LATE_REPLICA",severity="loss"}
+        values: _x10 1x10
+      - series: shelfmark_findings{cluster="c",topic="payments",kind="LATE_REPLICA",severity="error"}
+        values: 1x4 stale
+    alert_rule_test:
+      - {eval_time: 5m, alertname: ShelfmarkLateReplica, exp_alerts: []}
+      - eval_time: 6m
+        alertname: ShelfmarkLateReplica
+        exp_alerts: &late_replica
+          - exp_labels: {severity: critical, cluster: c, topic: orders}
+            exp_annotations:
+              summary: "Topic orders in cluster c: a replica is late, and can lose tiered records when it leads"
+              description: "Restart no broker. 'shelfmark replicas' names the replicas, and 'shelfmark replicas --cure' replaces them."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#late_replica"
+      - {eval_time: 11m, alertname: ShelfmarkLateReplica, exp_alerts: *late_replica}
+      - {eval_time: 8m, alertname: ShelfmarkCheckFoundError, exp_alerts: []}
+      - {eval_time: 15m, alertname: ShelfmarkCheckFoundLoss, exp_alerts: []}
   - name: a safeguard that stays off, and a partition that has no leader for two rounds
     interval: 1m
     input_series:

@@ -8,6 +8,7 @@ import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.support.cluster.ReplicaSurvey;
 import dev.shelfmark.tool.support.kafka.ReadProbe;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class LateEpochsTest extends WatchedTopic {
 
     private static final String KIND = "UNREADABLE_TOPIC";
+    private static final String LATE = "LATE_REPLICA";
     private static final String FINDING = KIND + " orders";
 
     LateEpochsTest(@TempDir Path directory) throws IOException {
@@ -72,31 +74,82 @@ final class LateEpochsTest extends WatchedTopic {
     }
 
     @Test
-    void aCheckNamesTheLeaderWithoutAProbeOrACommand() {
+    void aCheckNamesALateLeaderWithoutProbingIt() {
         tierAndLoseTheEpochs();
         new Partition("healthy", 0, 3).tier(1);
 
         Shell.Result check = once(Manager.KAFKA, "check --output json").exits(1);
 
-        assertThat(check.values("kind")).containsExactly(KIND);
-        assertThat(check.values("command")).containsExactly("");
-        assertThat(check.out()).contains("broker 3 knows no leader epoch for the log start offset 0");
-        assertThat(check.err())
-                .containsIgnoringWhitespaces("may already be gone", "first copy the objects", "all late replicas");
+        assertThat(check.values("kind")).containsExactly(LATE);
+        assertThat(check.values("severity")).containsExactly("loss");
+        assertThat(check.values("detail"))
+                .containsExactly(
+                        "broker 3 is a late leader, because it knows no leader epoch for the log start offset 0");
+        assertThat(check.err()).containsIgnoringWhitespaces("shelfmark replicas --cure");
         assertThat(shell.brokers.probes).as("the healthy topic's probe").hasSize(1);
     }
 
     @ParameterizedTest
     @EnumSource
-    void theMonitorReportsFromItsSecondRoundUntilAnElectionAlthoughRetentionGoesOn(Manager manager) {
+    void aCheckNamesEachLateFollowerOfTheSelectedTopics(Manager manager) {
+        partition.tier(3);
+        Partition other = new Partition("payments", 0, 3);
+        shell.brokers.replicas().makeLate(partition.id.topicPartition(), FOLLOWER);
+        shell.brokers.replicas().makeLate(partition.id.topicPartition(), 4);
+        shell.brokers.replicas().makeLate(other.id.topicPartition(), 4);
+
+        Shell.Result check = once(manager, "check --topic orders --only LATE_REPLICA --output json")
+                .exits(1);
+
+        assertThat(check.values("partition")).containsExactly("7", "7");
+        assertThat(check.values("severity")).containsOnly("error");
+        assertThat(check.values("detail"))
+                .map(detail -> detail.split(",", -1)[0])
+                .containsExactly("broker 4 is a late follower", "broker 9 is a late follower");
+        assertThat(once(manager, "explain orders").out()).containsIgnoringWhitespaces("broker 4 is a late follower");
+    }
+
+    @Test
+    void aSilentFollowerIsNotTakenForWhole() {
+        partition.tier(3);
+        shell.brokers.replicas().silent.add(FOLLOWER);
+
+        assertThat(once(Manager.KAFKA, "check --output json").exits(1).values("detail"))
+                .containsExactly(
+                        "a replica may be late: did not examine orders-7 on broker 9, because broker 9 does not answer");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theMonitorReportsALateFollowerUntilItIsKnownToBeWhole(Manager manager) {
+        partition.tier(3);
+        shell.brokers.replicas().makeLate(partition.id.topicPartition(), FOLLOWER);
+        watch(manager, "");
+        assertThat(findings()).containsExactly(LATE + " orders");
+        assertThat(gauge("topic_readable", TOPIC)).contains(1.0);
+
+        shell.brokers.replicas().silent.add(FOLLOWER);
+        rounds(2);
+        assertThat(findings()).containsExactly(LATE + " orders");
+        assertThat(log()).containsOnlyOnce("late replica: orders-7 on broker 9");
+        assertThat(shell.brokers.replicas().waited()).isLessThan(ReplicaSurvey.JOIN_TIME.multipliedBy(2));
+
+        shell.brokers.replicas().silent.clear();
+        shell.brokers.replicas().makeWhole(partition.id.topicPartition(), FOLLOWER);
+        rounds(1);
+        assertThat(findings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theMonitorReportsALateLeaderUntilAnElectionAlthoughRetentionGoesOn(Manager manager) {
         tierAndLoseTheEpochs();
         watch(manager, "");
-        assertThat(findings()).isEmpty();
 
         for (int round = 0; round < 3; round++) {
             expireASegment();
             rounds(1);
-            assertThat(findings()).containsExactly(FINDING);
+            assertThat(findings()).containsExactly(LATE + " orders");
             assertThat(gauge("topic_readable", TOPIC)).contains(0.0);
         }
 
@@ -220,36 +273,35 @@ final class LateEpochsTest extends WatchedTopic {
     @Test
     void recordsOnTheLeadersDiskNeedNoEpoch() {
         partition.keepsAllOnDisk = true;
-        tierAndLoseTheEpochs();
+        tierWithEpochsFrom(71);
 
         assertThat(kindsOf(Manager.SHELFMARK, "check")).isEmpty();
     }
 
     @Test
-    void aStartWithoutASegmentIsReportedOnlyAsDeleted() {
+    void aLateLeaderWhoseStartHasNoSegmentIsAlsoReportedAsDeleted() {
         tierAndLoseTheEpochs();
         partition.delete(0);
         shell.brokers.firstOffsetInASegment = 100;
 
         assertThat(once(Manager.KAFKA, "check --output json").values("detail"))
-                .singleElement()
-                .asString()
-                .contains("expired offsets 0 to 99");
+                .anyMatch(detail -> detail.contains("expired offsets 0 to 99"));
     }
 
     /** The second request follows the rows at once, and the third follows a pause. */
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
-    void anEpochThatAppearsDuringACheckIsNoFinding(int request) {
-        tierAndLoseTheEpochs();
-        beforeRequest(request, this::electAReplicaWithAllEpochs);
+    void aStartThatReachesTheEpochsDuringACheckIsNoFinding(int request) {
+        tierWithEpochsFrom(71);
+        beforeRequest(request, () -> partition.startAt(71));
 
         assertThat(kindsOf(Manager.SHELFMARK, "check")).isEmpty();
     }
 
     @Test
     void anExpiryDuringACheckHidesNothing() {
-        tierAndLoseTheEpochs();
+        partition.tier(1);
+        tierWithEpochsFrom(171);
         partition.delete(0);
         beforeRequest(2, () -> partition.startAt(100));
 
@@ -258,7 +310,7 @@ final class LateEpochsTest extends WatchedTopic {
 
     @Test
     void aLeaderThatStopsAnsweringIsStillReported() {
-        tierAndLoseTheEpochs();
+        tierWithEpochsFrom(71);
         beforeRequest(2, this::silenceTheLeader);
 
         assertThat(kindsOf(Manager.SHELFMARK, "check")).containsExactly(KIND, "NOT_EXAMINED");

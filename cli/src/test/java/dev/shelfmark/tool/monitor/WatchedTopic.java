@@ -17,7 +17,9 @@ import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.check.TieredCluster;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
+import dev.shelfmark.tool.support.kafka.MemoryReplicas;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
+import dev.shelfmark.tool.support.kafka.Replica;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
@@ -32,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
@@ -42,6 +45,7 @@ import org.junit.jupiter.api.AfterEach;
 abstract class WatchedTopic extends TieredCluster {
 
     static final int SEGMENT = 4711;
+    static final int FOLLOWER = 9;
 
     /** Where the monitor reads the segments. */
     enum Manager {
@@ -184,6 +188,13 @@ abstract class WatchedTopic extends TieredCluster {
         void publish() {
             shell.brokers.topics.put(id.topicId(), topic);
             shell.logStart(id.topic(), id.partition(), start, startEpoch);
+            shell.brokers
+                    .replicas()
+                    .assign(id.topicPartition(), leader, List.of(leader, FOLLOWER), Set.of(leader, FOLLOWER));
+            shell.brokers
+                    .replicas()
+                    .logs
+                    .put(new Replica(id.topicPartition(), leader), new MemoryReplicas.Log(start, startEpoch >= 0, end));
             long localStart = keepsAllOnDisk ? start : tieredEnd;
             shell.brokers.localStarts.put(id, localStart);
             shell.brokers.latestTiered.put(id.topicPartition(), tieredEnd - 1);

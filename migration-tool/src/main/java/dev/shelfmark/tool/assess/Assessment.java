@@ -24,6 +24,7 @@ record Assessment(
         CatalogueNeeds catalogue,
         boolean bucketCompared,
         List<FindingCount> findings,
+        List<LateReplica> lateReplicas,
         RecentLeftovers recent,
         List<String> notExamined,
         List<Obstacle> obstacles,
@@ -88,4 +89,6 @@ record Assessment(
             return new FindingCount(kind, severity, count + other.count, bytes + other.bytes, example, both);
         }
     }
+
+    record LateReplica(String topic, int partition, int broker) {}
 }

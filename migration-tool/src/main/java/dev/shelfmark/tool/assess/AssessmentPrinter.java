@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Formats an assessment as text, both for the terminal and for the HTML report. */
 final class AssessmentPrinter {
@@ -115,6 +117,12 @@ final class AssessmentPrinter {
                 lines.add("Next: " + Advice.WITHOUT_CATALOGUE.nextStep(found.kind()));
             }
         }
+        assessment.lateReplicas().stream()
+                .collect(Collectors.groupingBy(
+                        Assessment.LateReplica::broker,
+                        TreeMap::new,
+                        Collectors.mapping(late -> late.topic() + "-" + late.partition(), Collectors.joining(", "))))
+                .forEach((broker, partitions) -> lines.add("late on broker " + broker + ": " + partitions));
         assessment.notExamined().forEach(reason -> lines.add("not examined: " + reason));
         lines.add(
                 lines.isEmpty() ? "none" : "'shelfmark check' with the same options lists and explains every finding");

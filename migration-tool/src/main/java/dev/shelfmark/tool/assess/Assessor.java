@@ -102,6 +102,7 @@ final class Assessor {
                 Estimates.catalogue(layout, counts.liveSegments(), events.uploadsPerDay()),
                 bucket != null,
                 findings.counts(),
+                findings.lateReplicas(),
                 recent,
                 findings.notExamined(),
                 obstacles,

@@ -4,6 +4,7 @@ import dev.shelfmark.tool.check.finding.Advice;
 import dev.shelfmark.tool.check.finding.CheckSummary;
 import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingType;
+import dev.shelfmark.tool.check.outcome.Observations;
 import dev.shelfmark.tool.check.run.ConsistencyChecker;
 import dev.shelfmark.tool.report.Report;
 import java.util.ArrayList;
@@ -18,11 +19,12 @@ final class FindingTally {
     private final Map<List<Object>, Assessment.FindingCount> counts = new HashMap<>();
     private final Report report = new Report(Advice.WITHOUT_CATALOGUE);
     private final List<String> notExamined = new ArrayList<>();
+    private final Observations observations = Observations.ofSingleRun();
 
     /** Runs the checker, and collects its findings. */
     static FindingTally of(ConsistencyChecker checker) {
         FindingTally tally = new FindingTally();
-        CheckSummary summary = checker.check(found -> found.forEach(tally::add));
+        CheckSummary summary = checker.check(tally.observations, found -> found.forEach(tally::add));
         summary.warnings().forEach(tally::omit);
         if (checker.bucketIndex() == null) {
             tally.report.noteMissingBucket();
@@ -58,6 +60,13 @@ final class FindingTally {
         return counts.values().stream()
                 .sorted(Comparator.comparing(Assessment.FindingCount::severity)
                         .thenComparing(Assessment.FindingCount::kind))
+                .toList();
+    }
+
+    List<Assessment.LateReplica> lateReplicas() {
+        return observations.lateReplicas().stream()
+                .map(replica -> new Assessment.LateReplica(
+                        replica.partition().topic(), replica.partition().partition(), replica.broker()))
                 .toList();
     }
 

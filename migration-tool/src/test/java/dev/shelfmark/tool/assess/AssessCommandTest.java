@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
@@ -106,6 +107,18 @@ class AssessCommandTest extends MigratingCluster {
         assertThat(report)
                 .content()
                 .contains("manager is sufficient", "broker 1: about", "a month on demand", "no obstacles in Kafka");
+    }
+
+    @Test
+    void namesEveryLateReplica() throws IOException {
+        smallCluster();
+        for (int partition = 0; partition < 2; partition++) {
+            shell.brokers.replicas().makeLate(new TopicPartition("orders", partition), 2);
+        }
+
+        assertThat(assess().out()).contains("2 LATE_REPLICA", "late on broker 2: orders-0, orders-1");
+        assertThat(Json.MAPPER.readTree(assess("--output", "json").out()).at("/lateReplicas/1"))
+                .hasToString("{\"topic\":\"orders\",\"partition\":1,\"broker\":2}");
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.shelfmark.tool.monitor;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.tool.check.finding.Advice;
 import dev.shelfmark.tool.check.finding.CheckSummary;
+import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.check.outcome.KnownExcerpts;
 import dev.shelfmark.tool.check.outcome.Observations;
@@ -46,7 +47,10 @@ final class Rounds implements Job {
         /** Returns the findings at which consumers get stuck. */
         Stream<Tally.Key> unreadable() {
             return findings.entries().keySet().stream()
-                    .filter(key -> key.kind() == FindingType.UNREADABLE_TOPIC || key.kind() == FindingType.GAP);
+                    .filter(key -> key.kind() == FindingType.UNREADABLE_TOPIC
+                            || key.kind() == FindingType.GAP
+                            || (key.kind() == FindingType.LATE_REPLICA
+                                    && key.severity() == FindingCause.Severity.LOSS));
         }
 
         /** Returns the topics with such a finding, or with late leader epochs that are too recent for one. */
@@ -154,6 +158,10 @@ final class Rounds implements Job {
                 checker.check(observations, found -> found.forEach(finding -> findings.add(finding, advice)));
         summary.omissionsAsFindings(checker.clusterId()).forEach(finding -> findings.add(finding, advice));
         checker.notes().forEach(log::note);
+        // The log has only one example of a topic's findings, but each of these replicas needs to be replaced.
+        observations.lateReplicas().stream()
+                .filter(replica -> !observations.earlierLateReplicas().contains(replica))
+                .forEach(replica -> log.line("late replica: " + replica));
         return summary;
     }
 }

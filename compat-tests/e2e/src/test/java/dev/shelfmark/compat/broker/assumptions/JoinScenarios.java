@@ -12,9 +12,16 @@ import dev.shelfmark.compat.broker.assumptions.Call.Kind;
 import dev.shelfmark.plugin.broker.BrokerThread;
 import dev.shelfmark.plugin.broker.LogDirectories;
 import dev.shelfmark.plugin.broker.ReplicaFolder;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.KafkaBrokers;
+import dev.shelfmark.tool.support.kafka.KafkaConnection;
+import dev.shelfmark.tool.support.kafka.OffsetKind;
+import dev.shelfmark.tool.support.kafka.Replica;
+import dev.shelfmark.tool.support.kafka.Replicas;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Properties;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -45,6 +52,36 @@ abstract class JoinScenarios extends KafkaScenarios {
                 "the epochs from the bucket",
                 () -> assertThat(folders(topic, broker(2).data()))
                         .containsExactly(new ReplicaFolder(0, 0, next, false)));
+    }
+
+    @Test
+    void letsAFollowerSayWhereItsEpochsBegin() {
+        TieredTopic topic = tiered("asked", 1);
+        deleteRecordsBefore(100, topic);
+        Replica follower = new Replica(topic.partition(0), 2);
+        StalledJoins joins = new StalledJoins(broker(2));
+        prepare("stall a join", () -> joins.reassign(topic, 1, 2));
+        KafkaConnection connection = new KafkaConnection(shared.cluster().bootstrapServers(), new Properties());
+
+        try (Brokers brokers = new KafkaBrokers(connection, notice -> {})) {
+            Replicas replicas = brokers.replicas();
+            replicas.assignments(List.of(topic.name()));
+            eventually(
+                    "a stalled follower to name its start without an epoch",
+                    () -> assertThat(replicas.ask(Set.of(follower), OffsetKind.START))
+                            .containsEntry(follower, Replicas.Answer.of(100, -1)));
+            assertThat(replicas.ask(Set.of(follower), OffsetKind.END).values())
+                    .extracting(Replicas.Answer::offset)
+                    .as("the end of the stalled follower's own log")
+                    .containsExactly(topic.offsets(0).localStart());
+
+            joins.correctAccess(topic);
+
+            eventually(
+                    "a whole follower to name the epoch",
+                    () -> assertThat(replicas.ask(Set.of(follower), OffsetKind.START))
+                            .containsEntry(follower, Replicas.Answer.of(100, 0)));
+        }
     }
 
     @Test

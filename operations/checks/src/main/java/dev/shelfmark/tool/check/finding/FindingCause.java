@@ -88,6 +88,9 @@ public enum FindingCause {
     CONTRADICTION(FindingType.DAMAGED_ROW, Severity.ERROR, Remedy.REWRITE),
     /** The row's leader epochs lie outside its offsets, or are out of order. Some lookups fail. */
     EPOCHS_OUTSIDE_SEGMENT(FindingType.DAMAGED_ROW, Severity.ERROR, Remedy.REWRITE),
+    /** Consumers cannot read the earlier records, and unless the plugin holds the leader back, Kafka deletes them. */
+    LATE_LEADER(FindingType.LATE_REPLICA, Severity.LOSS, Remedy.BY_HAND),
+    LATE_FOLLOWER(FindingType.LATE_REPLICA, Severity.ERROR, Remedy.BY_HAND),
     UNREADABLE_TOPIC(FindingType.UNREADABLE_TOPIC, Severity.LOSS, Remedy.BY_HAND),
     DELETED_LOG_START(FindingType.UNREADABLE_TOPIC, Severity.LOSS, Remedy.BY_HAND),
     EXPIRED_TOO_EARLY(FindingType.EXPIRED_TOO_EARLY, Severity.LOSS, Remedy.BY_HAND),

@@ -86,13 +86,18 @@ public enum FindingType {
             "Run 'shelfmark check' with --bucket to look for the objects. If they exist, follow"
                     + " docs/guides/repair.md. If they are gone, the command shows how to move"
                     + " consumers past the gap."),
+    LATE_REPLICA(
+            "A replica lacks the leader epochs of the partition's first records. While it leads, consumers cannot"
+                    + " read those records, and Kafka deletes them unless the plugin holds the replica back.",
+            "Restart no broker, because that can elect the replica. Run 'shelfmark replicas --cure', which shows how it"
+                    + " would elect whole leaders and replace the late replicas (docs/guides/late-replicas.md)."),
     UNREADABLE_TOPIC(
             "A leader fails to read one of a topic's tiered records, so consumers that reach this record get"
                     + " stuck.",
             "Search the leader's log for 'reading the remote log offset' (on Kafka 3.9, for 'responding to offset"
                     + " request') to see the storage's error. Common causes are a missing permission to read"
                     + " objects, a changed prefix or encryption key, and objects that were archived or deleted."
-                    + " If the log start offset has expired or has no leader epoch, follow the advice of 'shelfmark check' instead."),
+                    + " If the log start offset has expired, or its segment has no leader epoch, follow the advice of 'shelfmark check' instead."),
     EXPIRED_TOO_EARLY(
             "Kafka has moved the log start offset past records that retention.bytes should keep, because its own"
                     + " manager counts segments that it has failed to delete. Every cycle gives up more records.",

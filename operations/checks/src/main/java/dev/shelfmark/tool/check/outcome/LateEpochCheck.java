@@ -19,26 +19,16 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds logs whose leader epochs begin after a log start offset that is only in the remote storage. Kafka looks a
- * segment up by epoch and offset, so consumers from the beginning get nothing if the leader or the row lacks the epoch.
+ * Finds logs whose first segment has leader epochs that begin after a log start offset that is only in the remote storage.
+ * Kafka looks a segment up by epoch and offset, so consumers from the beginning get nothing, whichever replica leads.
  *
  * <p>We wait and ask again as {@link LogStartCheck} does. However, a log start offset that moves is no sign of health
  * here, because retention goes on while the consumers are stuck.
  */
 public final class LateEpochCheck {
 
-    private static final String ELECT = "Records may already be gone, because this leader deletes the segments of"
-            + " epochs that it does not know, unless its log says that it waits as this partition's late leader. If it"
-            + " does not wait and cannot reach the bucket, first copy the objects, because the next leader would"
-            + " complete its deletions. Then follow the guide at once. It elects whole leaders, has you check whether"
-            + " consumer groups have skipped records, and replaces all late replicas of this broker, including"
-            + " followers that this finding cannot name. It also"
-            + " shows how to find deleted records, about which 'shelfmark check' can stay silent, and what to do after a"
-            + " crash just after an expiry or a deletion"
-            + " (docs/guides/troubleshooting.md#the-log-start-offset-has-no-leader-epoch).";
     private static final String SKIP = "The segment was uploaded that way, usually after compaction or a deletion had"
-            + " removed those records, and no election changes it. Start consumers where its epochs begin. If they fail"
-            + " there too, the leader lacks further epochs and may be deleting records, so replace it now"
+            + " removed those records, and no election changes it. Start consumers where its epochs begin"
             + " (docs/guides/troubleshooting.md#the-first-segment-has-no-leader-epoch).";
 
     /**
@@ -50,7 +40,7 @@ public final class LateEpochCheck {
 
         boolean lacksEpoch() {
             long first = Math.max(range.start(), segmentsStart);
-            return first < log.localStart() && (range.leaderEpoch() < 0 || first < epochsStart);
+            return first < log.localStart() && first < epochsStart;
         }
 
         Suspect with(PartitionLog newLog, LogRange newRange) {
@@ -122,19 +112,10 @@ public final class LateEpochCheck {
 
     private static Finding finding(Suspect suspect) {
         long start = suspect.range.start();
-        String problem = " no leader epoch for the log start offset " + start
-                + ", so consumers from the beginning get no records";
-        if (start < suspect.epochsStart) {
-            String detail = "the first segment has" + problem + ". Its epochs begin at offset " + suspect.epochsStart;
-            return Finding.of(FindingCause.UNREADABLE_TOPIC, suspect.place, detail)
-                    .withOffsets(start, suspect.epochsStart - 1, null)
-                    .withAdvice(SKIP);
-        }
-        return Finding.of(
-                        FindingCause.UNREADABLE_TOPIC,
-                        suspect.place,
-                        "broker " + suspect.log.leader() + " knows" + problem)
-                .withOffsets(start, null, null)
-                .withAdvice(ELECT);
+        String detail = "the first segment has no leader epoch for the log start offset " + start
+                + ", so consumers from the beginning get no records. Its epochs begin at offset " + suspect.epochsStart;
+        return Finding.of(FindingCause.UNREADABLE_TOPIC, suspect.place, detail)
+                .withOffsets(start, suspect.epochsStart - 1, null)
+                .withAdvice(SKIP);
     }
 }

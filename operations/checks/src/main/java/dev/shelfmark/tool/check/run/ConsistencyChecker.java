@@ -265,6 +265,15 @@ public final class ConsistencyChecker {
     /** Like {@link #check(Consumer)}, but also judges by what earlier checks have seen, and adds what this one sees. */
     public CheckSummary check(Observations observations, Consumer<List<Finding>> reported) {
         Consumer<List<Finding>> found = reporting(reported);
+        // The monitor leaves the replicas to its quick rounds.
+        return observations.isSingleRun() || options.quick
+                ? ReplicaCheck.around(
+                        sources, topics, observations, found, late -> checkRows(observations, late, found))
+                : checkRows(observations, List.of(), found);
+    }
+
+    private CheckSummary checkRows(
+            Observations observations, List<Finding> lateReplicas, Consumer<List<Finding>> found) {
         List<Finding> ofCluster = clusterFindings(topics.status());
         Optional<String> whyOutdated = whyOutdated();
         if (whyOutdated.isPresent()) {
@@ -285,7 +294,7 @@ public final class ConsistencyChecker {
             // Brokers that do not use the catalogue upload nothing, and do not answer timestamp lookups.
             return checkPartitions(found);
         }
-        OutcomeCheck outcomes = new OutcomeCheck(this, sources, observations, notes::add);
+        OutcomeCheck outcomes = new OutcomeCheck(this, sources, observations, notes::add).besides(lateReplicas);
         return run(new CheckRun(this, sources, CheckScope.all(CatalogueMode.IN_USE), outcomes), found);
     }
 
@@ -320,14 +329,17 @@ public final class ConsistencyChecker {
             BiConsumer<CheckedPartition, PartitionSnapshot> each,
             Consumer<List<Finding>> later) {
         later.accept(ClusterRules.ofTopicSettings(sources, topics));
-        OutcomeCheck outcomes =
-                new OutcomeCheck(this, sources, Observations.ofSingleRun(), notes::add).except(stoppedLeaders);
-        CheckSummary summary = new CheckRun(
-                        this, sources, new CheckScope(CatalogueMode.IN_USE, keys::contains, keys), outcomes)
-                .run(
-                        (partition, snapshot) ->
-                                each.accept(partition.withFindings(reportable(partition.findings())), snapshot),
-                        reporting(later));
+        Observations observations = Observations.ofSingleRun();
+        CheckSummary summary = ReplicaCheck.around(sources, topics, observations, later, late -> {
+            OutcomeCheck outcomes = new OutcomeCheck(this, sources, observations, notes::add)
+                    .except(stoppedLeaders)
+                    .besides(late);
+            return new CheckRun(this, sources, new CheckScope(CatalogueMode.IN_USE, keys::contains, keys), outcomes)
+                    .run(
+                            (partition, snapshot) ->
+                                    each.accept(partition.withFindings(reportable(partition.findings())), snapshot),
+                            reporting(later));
+        });
         progress.end();
         return summary;
     }

@@ -2,6 +2,7 @@ package dev.shelfmark.tool.check.run;
 
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.tool.check.finding.Finding;
+import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.outcome.KnownCauses;
 import dev.shelfmark.tool.check.outcome.LateEpochCheck;
 import dev.shelfmark.tool.check.outcome.LogStartCheck;
@@ -50,6 +51,7 @@ final class OutcomeCheck {
     private final Sources sources;
     private final Consumer<String> notes;
     private final Set<PartitionKey> skipped = new HashSet<>();
+    private final Set<Finding.Place> lateLeaders = new HashSet<>();
 
     /** Creates a check after asking the brokers, if any are configured, about the logs of the selected topics. */
     OutcomeCheck(ConsistencyChecker checker, Sources sources, Observations observations, Consumer<String> notes) {
@@ -84,6 +86,14 @@ final class OutcomeCheck {
     /** Leaves out these partitions, and returns this check. */
     OutcomeCheck except(Set<PartitionKey> keys) {
         skipped.addAll(keys);
+        return this;
+    }
+
+    /** Sends no probe to these leaders, because it would fail for a reason that is already reported. Returns this check. */
+    OutcomeCheck besides(List<Finding> lateReplicas) {
+        lateReplicas.stream()
+                .filter(finding -> finding.cause() == FindingCause.LATE_LEADER)
+                .forEach(finding -> lateLeaders.add(finding.place()));
         return this;
     }
 
@@ -147,7 +157,7 @@ final class OutcomeCheck {
                                 deletionIsStalled),
                         logStarts.observe(snapshot, log, earlier, mayMissObjects),
                         lateEpochs.observe(snapshot, log, earlier.withoutEpoch())));
-        if (reads != null) {
+        if (reads != null && !lateLeaders.contains(snapshot.place())) {
             reads.add(snapshot.place(), log);
         }
         return all;

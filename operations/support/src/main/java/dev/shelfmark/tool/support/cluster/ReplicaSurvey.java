@@ -77,7 +77,7 @@ public final class ReplicaSurvey {
 
     /** A replica that turns late during the wait is joining right now, so its first state stands. */
     private void awaitJoins(Replicas replicas, Set<Replica> known) {
-        Set<Replica> suspects = new HashSet<>(late());
+        Set<Replica> suspects = new HashSet<>(unsettled());
         suspects.removeAll(known);
         Deadline.in(JOIN_TIME, replicas.ticker()).await(() -> {
             if (!suspects.isEmpty() && replicas.ticker().sleep(PAUSE)) {
@@ -90,10 +90,18 @@ public final class ReplicaSurvey {
                 for (Replica suspect : suspects) {
                     states.compute(suspect, (same, earlier) -> again.states.get(suspect));
                 }
-                suspects.retainAll(Set.copyOf(again.late()));
+                suspects.retainAll(again.unsettled());
             }
             return suspects.isEmpty();
         });
+    }
+
+    /** A broker also needs a moment to create the log of a new topic or replica, and to remove that of a deleted one. */
+    private Set<Replica> unsettled() {
+        return Maps.filterValues(
+                        states,
+                        state -> state.kind() == Kind.LATE || state.why().endsWith(Answer.NO_LOG))
+                .keySet();
     }
 
     private void look(Replicas replicas, Collection<String> topics, Predicate<TopicPartition> wanted) {
@@ -172,7 +180,13 @@ public final class ReplicaSurvey {
      * broker 4, because broker 4 is down".
      */
     public List<String> explainUnexamined() {
+        return explainUnexamined(partition -> true);
+    }
+
+    /** Like {@link #explainUnexamined()}, but only for the wanted partitions. */
+    public List<String> explainUnexamined(Predicate<TopicPartition> wanted) {
         return unexamined().stream()
+                .filter(replica -> wanted.test(replica.partition()))
                 .collect(Collectors.groupingBy(replica -> state(replica).why(), TreeMap::new, Collectors.toList()))
                 .entrySet()
                 .stream()

@@ -18,6 +18,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -139,12 +140,20 @@ final class KafkaReplicas implements Replicas {
         int broker = Integer.parseInt(response.destination());
         offsets.topics()
                 .forEach(topic -> topic.partitions().forEach(partition -> {
-                    Errors error = Errors.forCode(partition.errorCode());
                     answers.put(
                             new Replica(new TopicPartition(topic.name(), partition.partitionIndex()), broker),
-                            error == Errors.NONE && partition.offset() >= 0
-                                    ? Answer.of(partition.offset(), partition.leaderEpoch())
-                                    : Answer.unknown("broker " + broker + " reports no offset (" + error + ")"));
+                            answer(broker, partition));
                 }));
+    }
+
+    private static Answer answer(int broker, ListOffsetsPartitionResponse response) {
+        Errors error = Errors.forCode(response.errorCode());
+        if (error == Errors.NONE && response.offset() >= 0) {
+            return Answer.of(response.offset(), response.leaderEpoch());
+        }
+        boolean lacksLog = error == Errors.NONE
+                || error == Errors.NOT_LEADER_OR_FOLLOWER
+                || error == Errors.UNKNOWN_TOPIC_OR_PARTITION;
+        return Answer.unknown("broker " + broker + (lacksLog ? Answer.NO_LOG : " answers with " + error));
     }
 }

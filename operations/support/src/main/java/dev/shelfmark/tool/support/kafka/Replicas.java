@@ -34,6 +34,9 @@ public interface Replicas {
      */
     record Answer(long offset, int leaderEpoch, String whyUnknown) {
 
+        /** How the reason ends if a broker that is assigned to a partition has answered that it does not hold it. */
+        public static final String NO_LOG = " has no log of the partition";
+
         public static Answer of(long offset, int leaderEpoch) {
             return new Answer(offset, leaderEpoch, "");
         }

@@ -78,6 +78,14 @@ final class ReplicaSurveyTest {
     }
 
     @Test
+    void waitsForTheLogOfANewReplica() {
+        replicas.withoutLog.add(FOLLOWER);
+        replicas.onPause = replicas.withoutLog::clear;
+
+        assertThat(survey().unexamined()).isEmpty();
+    }
+
+    @Test
     void anExpiryBetweenAnyTwoAnswersMakesNoReplicaLate() {
         AtomicLong start = new AtomicLong();
         replicas.onAsked = () -> {

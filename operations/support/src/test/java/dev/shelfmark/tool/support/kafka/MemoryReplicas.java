@@ -33,6 +33,9 @@ public final class MemoryReplicas implements Replicas {
     /** The brokers that do not answer. */
     public final Set<Integer> silent = ConcurrentHashMap.newKeySet();
 
+    /** The replicas whose brokers have not created their logs yet. */
+    public final Set<Replica> withoutLog = ConcurrentHashMap.newKeySet();
+
     /** The broker of each request so far. */
     public final List<Integer> requests = new CopyOnWriteArrayList<>();
 
@@ -109,6 +112,9 @@ public final class MemoryReplicas implements Replicas {
             Log log = logs.getOrDefault(replica, Log.WHOLE);
             if (silent.contains(replica.broker())) {
                 return Answer.unknown("broker " + replica.broker() + " does not answer");
+            }
+            if (withoutLog.contains(replica)) {
+                return Answer.unknown("broker " + replica.broker() + Answer.NO_LOG);
             }
             return kind == OffsetKind.END
                     ? Answer.of(log.end(), 0)
