@@ -14,6 +14,7 @@ import dev.shelfmark.tool.inspect.TopicsCommand;
 import dev.shelfmark.tool.migrate.MigrateCommand;
 import dev.shelfmark.tool.monitor.MonitorCommand;
 import dev.shelfmark.tool.repair.RepairCommand;
+import dev.shelfmark.tool.replicas.ReplicasCommand;
 import dev.shelfmark.tool.report.ReportCommand;
 import dev.shelfmark.tool.restore.RestoreCommand;
 import dev.shelfmark.tool.rollback.RollbackCommand;
@@ -96,6 +97,7 @@ public final class Shelfmark extends RootCommand {
             CleanCommand.class,
             ReportCommand.class,
             RepairCommand.class,
+            ReplicasCommand.class,
             BackupSettingsCommand.class,
             RestoreCommand.class,
             CompletionCommand.class);

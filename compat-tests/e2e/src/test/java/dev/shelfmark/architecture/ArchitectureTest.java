@@ -296,6 +296,7 @@ final class ArchitectureTest {
         "monitor, check",
         "repair, check",
         "clean, check",
+        "replicas, ''",
         "backup, restore.files",
         "restore, backup",
         "setup, check migrate.shared migrate.strimzi",

@@ -9,6 +9,7 @@ import dev.shelfmark.tool.inspect.SegmentsCommand;
 import dev.shelfmark.tool.inspect.TopicsCommand;
 import dev.shelfmark.tool.monitor.MonitorCommand;
 import dev.shelfmark.tool.repair.RepairCommand;
+import dev.shelfmark.tool.replicas.ReplicasCommand;
 import dev.shelfmark.tool.report.ReportCommand;
 import java.util.List;
 
@@ -27,6 +28,7 @@ public final class CheckCommands implements Commands {
                 CheckCommand.class,
                 MonitorCommand.class,
                 CleanCommand.class,
+                ReplicasCommand.class,
                 RepairCommand.class);
     }
 }

@@ -13,6 +13,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.shelfmark.compat.broker.ShelfmarkCommand;
 import dev.shelfmark.compat.broker.TopicSpec;
 import dev.shelfmark.compat.broker.joins.LateEpochsCluster.Log;
+import dev.shelfmark.compat.broker.monitor.Accidents;
 import dev.shelfmark.compat.broker.monitor.RunningMonitor;
 import dev.shelfmark.compat.broker.monitor.WatchedCluster.Manager;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
@@ -21,7 +22,6 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.awaitility.Awaitility;
@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A leader's epochs begin after its log start offset. Consumers from the beginning are stuck, {@code check} says so
- * without a probe, and the cures in the guides lose no record.
+ * without a probe, and the cure loses no record.
  */
 @Tag("long-commands")
 @Timeout(600)
@@ -75,13 +75,13 @@ final class LateEpochsBrokerTest {
         log.elect(LATE);
         assertStuck(log);
 
-        assertThat(log.guide().cure().collectLate()).singleElement().asString().contains(" 0 " + LATE + " ");
-        log.guide().cure().elect();
-        log.topic().awaitLeader(0, broker -> broker.id() == HEALTHY);
-        assertReadable(log, 0, RECORDS);
+        assertThat(log.replicas().list()).containsExactly(log.topic().name() + ",0," + LATE + ",late");
 
-        removeTheLateReplica(log);
-        rebuildAndElectTheLateReplica(log);
+        log.replicas().cure().exits(0);
+
+        assertThat(log.topic().leader(0).id()).isEqualTo(HEALTHY);
+        assertReadable(log, 0, RECORDS);
+        log.elect(LATE);
         assertReadable(log, 0, RECORDS);
     }
 
@@ -100,20 +100,15 @@ final class LateEpochsBrokerTest {
                 .isZero();
         assertStuck(log);
 
-        log.elect(HEALTHY);
-        assertReadable(log, 0, 1000);
-
         // A new replica takes its epochs from the segment before the leader's disk, which the late replica has
         // uploaded.
-        log.guide().cure().collectLate();
-        removeTheLateReplica(log);
-        log.guide().cure().addBack();
-        assertThat(log.guide().isLate(LATE)).isTrue();
+        assertThat(log.replicas().cure().exits(1).output()).contains("has caught up, but is late again");
+        assertReadable(log, 0, 1000);
 
-        removeTheLateReplica(log);
         log.topic().configure("local.retention.ms", "1000");
         log.topic().await(0, "tiered although it is idle", now -> now.localStart() == 1000);
-        rebuildAndElectTheLateReplica(log);
+        log.replicas().cure().exits(0);
+        log.elect(LATE);
         assertReadable(log, 0, 1000);
     }
 
@@ -121,22 +116,19 @@ final class LateEpochsBrokerTest {
     void liveRecordsAreNotDeletedButServedByANewReplica() throws IOException {
         Log log = cluster.log("lost-everywhere");
         assertStuck(log);
-        assertThat(log.guide().allowsDeletionBefore(log.guide().epochsStart(LATE)))
-                .isFalse();
 
-        log.topic().moveTo(0, List.of(LATE, HEALTHY));
+        log.replicas().cure().exits(0);
 
-        electAndReplaceTheLateReplica(log);
+        log.topic().awaitLeader(0, broker -> broker.id() == LATE);
+        assertReadable(log, 0, RECORDS);
     }
 
     @Test
     void expiredRecordsThatAKillHasRevivedAreDeleted() throws IOException {
         Log log = cluster.log("expired");
         assertStuck(log, 728);
-        assertThat(log.guide().epochsStart(LATE)).isEqualTo(780);
-        assertThat(log.guide().allowsDeletionBefore(780)).isTrue();
 
-        log.guide().deleteRecordsBefore(780);
+        Accidents.deleteRecordsBefore(log.topic(), 780);
 
         assertReadable(log, 780, 120);
     }
@@ -145,18 +137,20 @@ final class LateEpochsBrokerTest {
     void noElectionHelpsIfTheLateReplicaHasUploadedTheFirstSegment() throws IOException {
         Log log = cluster.log("late-upload");
         log.elect(LATE);
-        assertStuck(log);
 
-        log.elect(HEALTHY);
-        long firstWithEpoch = assertStuck(log).path("endOffset").asLong() + 1;
+        assertThat(log.replicas().cure().exits(1).output()).contains("does not serve offset 0");
+
+        JsonNode findings = check(log, 1);
+        assertThat(findings.findValuesAsText("kind")).containsExactly("LATE_REPLICA", "UNREADABLE_TOPIC");
+        long firstWithEpoch = findings.path(1).path("endOffset").asLong() + 1;
 
         assertThat(firstWithEpoch).isEqualTo(FIRST_KEPT);
         assertThat(log.ledger().verify(firstWithEpoch, "read_uncommitted").records())
                 .isEqualTo(RECORDS);
-        assertThat(log.guide().allowsDeletionBefore(firstWithEpoch)).isFalse();
 
         log.topic().configure("retention.bytes", Integer.toString(2 * TopicSpec.SEGMENT_BYTES));
         log.topic().await(0, "past its first segment", now -> now.start() > firstWithEpoch);
+        log.replicas().cure().exits(0);
         assertThat(check(log, 0)).isEmpty();
     }
 
@@ -167,34 +161,20 @@ final class LateEpochsBrokerTest {
             assertStuck(log);
             Awaitility.await("the monitor's finding")
                     .atMost(Duration.ofMinutes(3))
-                    .untilAsserted(
-                            () -> assertThat(monitor.log()).containsPattern("UNREADABLE_TOPIC.*no leader epoch"));
+                    .untilAsserted(() -> assertThat(monitor.log()).containsPattern("LATE_REPLICA.*no leader epoch"));
 
-            assertThat(log.guide().allowsDeletionBefore(FIRST_KEPT)).isTrue();
-            log.guide().deleteRecordsBefore(FIRST_KEPT);
+            Accidents.deleteRecordsBefore(log.topic(), FIRST_KEPT);
 
             assertReadable(log, FIRST_KEPT, RECORDS - FIRST_KEPT);
-            eventually("its end", () -> assertThat(monitor.log()).contains("ended: UNREADABLE_TOPIC"));
+            eventually("its end", () -> assertThat(monitor.log()).contains("ended: LATE_REPLICA"));
         }
     }
 
-    private static void removeTheLateReplica(Log log) throws IOException {
-        log.guide().cure().readAndRemove();
-        eventually("the replica to go", () -> assertThat(log.lateEpochsFile()).doesNotExist());
+    private void assertStuck(Log log) throws IOException {
+        assertStuck(log, 0);
     }
 
-    private static void rebuildAndElectTheLateReplica(Log log) throws IOException {
-        log.guide().cure().addBack();
-        assertThat(log.guide().isLate(LATE)).isFalse();
-        log.elect(LATE);
-    }
-
-    private JsonNode assertStuck(Log log) throws IOException {
-        return assertStuck(log, 0);
-    }
-
-    /** Returns the finding. */
-    private JsonNode assertStuck(Log log, long start) throws IOException {
+    private void assertStuck(Log log, long start) throws IOException {
         assertThat(awaitTieredStart(log)).as("the log start offset").isEqualTo(start);
         assertThatThrownBy(() -> log.ledger().verify(start, "read_uncommitted"), "a consumer from the beginning")
                 .isInstanceOf(OffsetOutOfRangeException.class);
@@ -202,10 +182,9 @@ final class LateEpochsBrokerTest {
         JsonNode findings = check(log, 1);
         assertThat(findings).hasSize(1);
         JsonNode finding = findings.path(0);
-        assertThat(finding.path("kind").asText()).isEqualTo("UNREADABLE_TOPIC");
+        assertThat(finding.path("kind").asText()).isEqualTo("LATE_REPLICA");
         assertThat(finding.path("partition").asText()).isEqualTo("0");
         assertThat(finding.path("detail").asText()).contains("no leader epoch");
-        return finding;
     }
 
     private void assertReadable(Log log, long start, int records) throws IOException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.compat.broker.Broker;
 import dev.shelfmark.compat.broker.FileTrees;
+import dev.shelfmark.compat.broker.GuideShell;
 import dev.shelfmark.compat.broker.Kafka;
 import dev.shelfmark.compat.broker.KafkaDistribution;
 import dev.shelfmark.compat.broker.Ledger;
@@ -49,7 +50,7 @@ final class LateEpochsCluster implements AutoCloseable {
     private final Map<String, Log> logs = new HashMap<>();
 
     /** A topic, and the records that it must have. */
-    record Log(TieredTopic topic, Ledger ledger, LateEpochsGuide guide) {
+    record Log(TieredTopic topic, Ledger ledger, ReplicasCommandLine replicas) {
 
         /** Dates the records so that the healthy broker puts 260 of them into a large segment, and the late broker 104. */
         void writeDatedUpTo(int end) {
@@ -207,7 +208,9 @@ final class LateEpochsCluster implements AutoCloseable {
 
     private Log create(TopicSpec spec) {
         TieredTopic topic = brokers.create(spec);
-        Log log = new Log(topic, new Ledger(topic, 0), new LateEpochsGuide(topic, brokers.kafka()));
+        GuideShell shell = new GuideShell(
+                topic.cluster(), brokers.kafka(), topic.cluster().directory().resolve("guide"));
+        Log log = new Log(topic, new Ledger(topic, 0), new ReplicasCommandLine(shell, topic.name()));
         logs.put(spec.name(), log);
         return log;
     }

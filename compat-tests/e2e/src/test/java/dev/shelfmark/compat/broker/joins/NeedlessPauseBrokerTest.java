@@ -7,7 +7,6 @@ import dev.shelfmark.compat.broker.Broker;
 import dev.shelfmark.compat.broker.FileTrees;
 import dev.shelfmark.compat.broker.GuideShell;
 import dev.shelfmark.compat.broker.Ledger;
-import dev.shelfmark.compat.broker.ShelfmarkCommand;
 import dev.shelfmark.compat.broker.StalledJoins;
 import dev.shelfmark.compat.broker.TestCluster;
 import dev.shelfmark.compat.broker.TieredTopic;
@@ -19,7 +18,6 @@ import dev.shelfmark.compat.harness.SkippedBackEnds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,14 +30,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A kill makes the only replica of a partition look late, and the guide ends that pause without losing a record. */
+/** A kill makes the only replica of a partition look late, and the advised commands end that pause without losing a record. */
 @Tag("long-commands")
 @Timeout(600)
 @ParameterizedClass(name = "{0}")
 @MethodSource("clusters")
 final class NeedlessPauseBrokerTest {
 
-    private static final String PAGE = "late-replicas.md";
     private static final int RECORDS = 300;
 
     private final ClusterUnderTest shared;
@@ -96,21 +93,10 @@ final class NeedlessPauseBrokerTest {
                 "the pause",
                 () -> assertThat(broker.logLines("late leader of 3 partitions")).isNotEmpty());
 
-        LateReplicasGuide guide = new LateReplicasGuide(shell, "\\S+");
-        assertThat(guide.collectLate()).hasSize(3);
-        // Nothing of this topic is tiered any more, but its leader still serves records before the listed offset.
-        TieredTopic local = tiered("local");
-        long localStart = local.offsets(0).localStart();
-        Accidents.deleteRecordsBefore(local, localStart);
-        eventually(
-                "the objects to go", () -> assertThat(local.remoteSegments(0)).isEmpty());
-        Files.write(directory.resolve("late.txt"), List.of("local 0 1 " + RECORDS), StandardOpenOption.APPEND);
-
-        assertThat(run(GuideShell.block(PAGE, "has nothing to save")).lines())
-                .containsExactlyInAnyOrder(
-                        "expired 0 " + RECORDS + " has nothing to save",
-                        "trimmed 0 " + trimmedAt + " has nothing to save");
-        guide.deleteSaved();
+        assertThat(new ReplicasCommandLine(shell, "*").list()).hasSize(3);
+        giveUpUnlessSegmentsRemain(expired, RECORDS);
+        giveUpUnlessSegmentsRemain(trimmed, trimmedAt);
+        giveUpUnlessSegmentsRemain(live, liveOnDiskFrom);
 
         expired.configure("retention.ms", "-1");
         for (TieredTopic topic : List.of(expired, trimmed)) {
@@ -118,20 +104,23 @@ final class NeedlessPauseBrokerTest {
             write(topic, RECORDS);
             topic.await(0, "tiered again", now -> now.latestTiered() > end);
         }
-        assertThat(Stream.of(expired, trimmed, live, local)
+        assertThat(Stream.of(expired, trimmed, live)
                         .map(topic -> topic.offsets(0).start()))
-                .containsExactly((long) RECORDS, trimmedAt, 0L, localStart);
+                .containsExactly((long) RECORDS, trimmedAt, 0L);
     }
 
-    /** The survey must be longer than a pipe's buffer, so we stand in for Kafka's tool. */
-    @Test
-    void aSurveyIsSavedWholeAlthoughItsReaderStopsEarly() throws IOException {
-        run("""
-                seq 20000 | awk '{ print "orders", $1, 1, 500 }' > late.txt
-                kafka-topics.sh() { seq 20000 | awk '{ print "Topic: orders Partition:", $1, "Leader: 2 Replicas: 2,1 Isr: 2,1" }'; }
-                survey | grep -q ready""");
-
-        assertThat(Files.readAllLines(directory.resolve("surveys.txt")).size()).isEqualTo(20_000);
+    private void giveUpUnlessSegmentsRemain(TieredTopic topic, long firstEpoch) throws IOException {
+        ReplicasCommandLine replicas = new ReplicasCommandLine(shell, topic.name());
+        String messages = replicas.cure().exits(1).output();
+        String deletion = ReplicasCommandLine.advised(messages, "kafka-delete-records.sh");
+        assertThat(deletion).contains("\"offset\":" + firstEpoch + "}");
+        String starts = replicas.runAdvised(
+                messages, "shelfmark segments", auditorsFile(), shared.cluster().broker(1));
+        if (starts.lines()
+                .filter(line -> line.matches("\\d+"))
+                .noneMatch(start -> Long.parseLong(start) < firstEpoch)) {
+            shell.run(deletion);
+        }
     }
 
     private TieredTopic tiered(String name) {
@@ -164,13 +153,11 @@ final class NeedlessPauseBrokerTest {
                 "the objects to go", () -> assertThat(topic.remoteSegments(0)).doesNotContainAnyElementsOf(earlier));
     }
 
-    private String run(String commands) throws IOException {
+    private Path auditorsFile() {
         Path file = directory.resolve("auditor.properties");
         Map<String, String> settings = new HashMap<>(shared.catalogue().auditorSettings());
         settings.put("kafka.bootstrap.servers", shared.cluster().bootstrapServers());
         FileTrees.writeProperties(file, settings);
-        String shelfmark = "SHELFMARK_CONFIG='" + file + "' '" + ShelfmarkCommand.launcher() + "'";
-        return shell.run(
-                GuideShell.block(PAGE, "survey()") + "\nbroker=1\n" + commands.replace("shelfmark", shelfmark));
+        return file;
     }
 }

@@ -1,12 +1,12 @@
 package dev.shelfmark.compat.broker.joins;
 
 import static dev.shelfmark.compat.broker.TwoBrokers.eventually;
+import static dev.shelfmark.compat.broker.joins.ReplicasCommandLine.replicasOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.compat.broker.Broker;
 import dev.shelfmark.compat.broker.FileTrees;
 import dev.shelfmark.compat.broker.GuideShell;
-import dev.shelfmark.compat.broker.Kafka;
 import dev.shelfmark.compat.broker.Ledger;
 import dev.shelfmark.compat.broker.ShelfmarkCommand;
 import dev.shelfmark.compat.broker.StalledJoins;
@@ -32,7 +32,6 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.common.Node;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -57,7 +56,8 @@ final class StalledJoinBrokerTest {
     private final Map<TieredTopic, Ledger> ledgers = new HashMap<>();
     private Broker late;
     private StalledJoins joins;
-    private LateReplicasGuide guide;
+    private GuideShell shell;
+    private ReplicasCommandLine replicas;
 
     @TempDir
     private Path directory;
@@ -88,7 +88,8 @@ final class StalledJoinBrokerTest {
         SkippedBackEnds.abortIfNamed("postgres");
         late = shared.withAllBrokers().broker(2);
         joins = new StalledJoins(late);
-        guide = new LateReplicasGuide(new GuideShell(shared.cluster(), shared.kafka(), directory), "\\S+");
+        shell = new GuideShell(shared.cluster(), shared.kafka(), directory);
+        replicas = new ReplicasCommandLine(shell, "*");
     }
 
     @AfterEach
@@ -98,7 +99,7 @@ final class StalledJoinBrokerTest {
     }
 
     @Test
-    void lateLeadersDeleteNothingAndOneProcedureCuresTheBroker() throws IOException {
+    void lateLeadersDeleteNothingAndOneCommandCuresTheBroker() throws IOException {
         TieredTopic busy = inThreeEpochs("busy", 1, 3);
         TieredTopic idle = fullyTiered(inThreeEpochs("idle", 1, 3));
         TieredTopic moved = inThreeEpochs("moved", 1, 2);
@@ -120,18 +121,23 @@ final class StalledJoinBrokerTest {
         killAndRestart();
         electLate(busy, idle, moved);
         awaitWarning("late leader of 4 partitions");
-        assertThat(guide.collectLate()).hasSize(5);
+        assertThat(replicas.list()).hasSize(5).allMatch(row -> row.endsWith(",0,2,late"));
         assertThat(led).allSatisfy(topic -> assertThat(topic.offsets(0).start()).isZero());
         objects.forEach((topic, before) -> assertThat(topic.remoteSegments(0)).containsAll(before));
         assertThat(alone.remoteSegments(0)).isEqualTo(objects.get(alone));
 
-        removeWhatCanBeSpared(unproven);
-        guide.lendSpareReplicas();
-        guide.readAndRemove();
-        guide.addBack();
-        saveAndGiveUpTheEarlierRecords(alone);
-        assertThat(guide.collectLate()).isEmpty();
-        guide.restoreLists();
+        StorageControl storage = shared.cluster().broker(1).storage().of(unproven.name());
+        storage.failAt(StoragePoint.BEFORE_READ);
+        String messages = replicas.cure().exits(1).output();
+        storage.release(StoragePoint.BEFORE_READ);
+        assertThat(messages)
+                .contains(
+                        "cannot cure unproven-0: broker 1 leads, but does not serve offset 0",
+                        "cannot cure alone-0: no replica is whole",
+                        "cured 3 of 5 partitions");
+        assertThat(replicasOf(unproven)).contains(2);
+        saveAndGiveUpTheEarlierRecords(alone, messages);
+        replicas.cure().exits(0);
 
         eventually(
                 "the spare replica to go", () -> assertThat(replicasOf(moved)).containsExactly(2, 1));
@@ -141,7 +147,6 @@ final class StalledJoinBrokerTest {
             assertThat(topic.offsets(0).start()).isZero();
             assertThat(ledger(topic).verify().records()).isEqualTo(ledger(topic).size());
         }
-        assertThat(guide.suspectsOf(late)).doesNotContain("busy-0", "idle-0", "moved-0", "unproven-0");
         shelfmark("check --topic busy").exits(0);
         assertThat(joins.notes()).isEmptyFile();
     }
@@ -163,22 +168,6 @@ final class StalledJoinBrokerTest {
         assertThat(ledger(topic).verify(1, "read_uncommitted").records()).isEqualTo(RECORDS - 1);
     }
 
-    private void removeWhatCanBeSpared(TieredTopic unproven) throws IOException {
-        StorageControl storage = shared.cluster().broker(1).storage().of(unproven.name());
-        storage.failAt(StoragePoint.BEFORE_READ);
-        guide.elect();
-        guide.readAndRemove();
-        storage.release(StoragePoint.BEFORE_READ);
-
-        assertThat(guide.survey())
-                .isEqualTo(Map.of(
-                        "busy-0", "removed",
-                        "idle-0", "removed",
-                        "moved-0", "too-few-replicas",
-                        "alone-0", "all-late",
-                        "unproven-0", "ready"));
-    }
-
     @Test
     void anAdditionalReplicaRescuesAPartitionWhoseLateLeaderHadFollowedForLong() throws IOException {
         TieredTopic topic = inThreeEpochs("rescued", 1, 3);
@@ -190,33 +179,22 @@ final class StalledJoinBrokerTest {
                 "the late replica's local retention",
                 () -> assertThat(late.baseOffsets(topic.partition(0))).allMatch(offset -> offset > RECORDS));
         topic.moveTo(0, List.of(2));
-        guide.collectLate();
 
-        guide.tryAdditionalReplicas();
-        topic.awaitInSync(0, Set.of(2, 3));
-        guide.elect();
+        replicas.cure().exits(0);
 
-        topic.awaitLeader(0, broker -> broker.id() == 3);
+        assertThat(replicasOf(topic)).containsExactly(2);
         assertThat(ledger(topic).verify().records()).isEqualTo(RECORDS + PER_EPOCH);
     }
 
-    private void saveAndGiveUpTheEarlierRecords(TieredTopic topic) throws IOException {
-        guide.tryAdditionalReplicas();
-        eventually(
-                "the attempt to fail",
-                () -> assertThat(shared.cluster()
-                                .broker(3)
-                                .logLines("previous remote log segment metadata was not found"))
-                        .anyMatch(line -> line.contains(topic.name())));
-        guide.withdrawStuckReplicas();
-
-        String shelfmark = "SHELFMARK_CONFIG='" + auditorsFile() + "' '" + ShelfmarkCommand.launcher() + "'";
-        List<Path> dumps = guide.save(shelfmark, late);
-        guide.deleteSaved();
+    private void saveAndGiveUpTheEarlierRecords(TieredTopic topic, String messages) throws IOException {
+        for (String command : List.of("check", "dump", "segments")) {
+            replicas.runAdvised(messages, "shelfmark " + command, auditorsFile(), late);
+        }
+        shell.run(ReplicasCommandLine.advised(messages, "kafka-delete-records.sh"));
 
         assertTiers(topic);
-        assertThat(dumps).hasSize(1);
-        int saved = Files.readAllLines(dumps.get(0)).size();
+        int saved = Files.readAllLines(directory.resolve(topic.partition(0) + ".jsonl"))
+                .size();
         assertThat(topic.offsets(0).start()).isEqualTo(saved);
         assertThat(saved + ledger(topic).verify(saved, "read_uncommitted").records())
                 .isEqualTo(ledger(topic).size());
@@ -241,10 +219,11 @@ final class StalledJoinBrokerTest {
             eventually(
                     "the objects to go",
                     () -> assertThat(idle.remoteSegments(0)).isEmpty());
-            assertThat(guide.suspectsOf(late)).contains("lost-busy-0", "lost-idle-0", "lost-moved-0");
-            assertThat(new LateEpochsGuide(idle, shared.kafka()).allowsDeletionBefore(RECORDS))
-                    .as("whether the guide takes the live records for expired ones")
-                    .isFalse();
+            String suspects = shell.run("cp '" + late.log() + "' server.log\n"
+                    + GuideShell.block("troubleshooting.md", "cache truncation"));
+            for (TieredTopic topic : List.of(busy, idle, moved)) {
+                assertThat(suspects).containsPattern(topic.partition(0) + ".*Incremented log start offset");
+            }
             assertThat(asInTheGuide("troubleshooting.md", "history", idle)
                             .exits(0)
                             .output())
@@ -274,12 +253,12 @@ final class StalledJoinBrokerTest {
         StorageControl storage = late.storage().of(topic.name());
         storage.failAt(StoragePoint.BEFORE_DELETE);
         Accidents.deleteRecordsBefore(topic, joinedAt);
-        assertThat(guide.findLateOn(late)).isEmpty();
+        assertThat(replicas.list()).isEmpty();
 
         killAndRestart();
 
         assertTiers(topic);
-        assertThat(guide.findLateOn(late)).containsExactly("healthy 0 2 " + joinedAt);
+        assertThat(replicas.list()).containsExactly("healthy,0,2,late");
         storage.release(StoragePoint.BEFORE_DELETE);
         eventually(
                 "retention to run",
@@ -295,9 +274,13 @@ final class StalledJoinBrokerTest {
         assertThat(joins.notes()).content().contains(joined.name(), moved.name());
         asInTheGuide("production.md", "check --topic", joined).exits(1);
 
-        guide.cancel("{\"topic\":\"cancelled-join\",\"partition\":0,\"replicas\":[1,2]},"
-                + "{\"topic\":\"cancelled-move\",\"partition\":0,\"replicas\":[1,2],\"log_dirs\":[\"any\",\"" + disk
-                + "\"]}");
+        shell.run(ReplicasCommandLine.advised(replicas.cure().exits(1).output(), "kafka-reassign-partitions.sh"));
+        Files.writeString(
+                directory.resolve("move.json"),
+                "{\"version\":1,\"partitions\":[{\"topic\":\"cancelled-move\",\"partition\":0,\"replicas\":[1,2],"
+                        + "\"log_dirs\":[\"any\",\"" + disk + "\"]}]}");
+        shell.run(
+                "kafka-reassign-partitions.sh --bootstrap-server broker:9092 --reassignment-json-file move.json --cancel");
 
         eventually("the notes to go", () -> assertThat(joins.notes()).isEmptyFile());
         assertThat(replicasOf(joined)).containsExactlyInAnyOrder(1, 3);
@@ -359,14 +342,6 @@ final class StalledJoinBrokerTest {
                             .distinct()
                             .toList());
         }
-    }
-
-    private List<Integer> replicasOf(TieredTopic topic) {
-        var described = shared.cluster().admin().describeTopics(List.of(topic.name()));
-        return Kafka.answer(described.allTopicNames(), "describing a topic").values().stream()
-                .flatMap(description -> description.partitions().get(0).replicas().stream())
-                .map(Node::id)
-                .toList();
     }
 
     private static Map<TieredTopic, Set<String>> objectsOf(List<TieredTopic> topics) {

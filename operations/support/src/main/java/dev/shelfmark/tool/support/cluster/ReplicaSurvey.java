@@ -69,6 +69,16 @@ public final class ReplicaSurvey {
         return survey;
     }
 
+    /** Examines these partitions at once, so a replica that is joining can look late. */
+    public static ReplicaSurvey withoutWaiting(Replicas replicas, Set<TopicPartition> partitions) {
+        ReplicaSurvey survey = new ReplicaSurvey();
+        survey.look(
+                replicas,
+                partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet()),
+                partitions::contains);
+        return survey;
+    }
+
     private static ReplicaState stillLate(ReplicaState state) {
         return state.kind() == Kind.UNEXAMINED
                 ? new ReplicaState(Kind.LATE, state.start(), "it was late when it last answered, and " + state.why())
@@ -81,12 +91,7 @@ public final class ReplicaSurvey {
         suspects.removeAll(known);
         Deadline.in(JOIN_TIME, replicas.ticker()).await(() -> {
             if (!suspects.isEmpty() && replicas.ticker().sleep(PAUSE)) {
-                Set<TopicPartition> partitions = partitionsOf(suspects);
-                ReplicaSurvey again = new ReplicaSurvey();
-                again.look(
-                        replicas,
-                        partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet()),
-                        partitions::contains);
+                ReplicaSurvey again = withoutWaiting(replicas, partitionsOf(suspects));
                 for (Replica suspect : suspects) {
                     states.compute(suspect, (same, earlier) -> again.states.get(suspect));
                 }

@@ -48,6 +48,7 @@ final class KafkaReplicas implements Replicas {
 
     @Override
     public Map<TopicPartition, Assignment> assignments(Collection<String> topics) {
+        nodes.clear();
         Map<TopicPartition, Assignment> assignments = new HashMap<>();
         List<TopicDescription> described = kafka.describe(topics);
         Map<TopicPartition, Integer> leaders = KafkaClients.leaders(described);
@@ -69,6 +70,10 @@ final class KafkaReplicas implements Replicas {
 
     @Override
     public Map<Replica, Answer> ask(Set<Replica> replicas, OffsetKind kind) {
+        if (replicas.stream().anyMatch(replica -> replica.broker() >= 0 && !nodes.containsKey(replica.broker()))) {
+            kafka.get("list the brokers", kafka.admin().describeCluster().nodes())
+                    .forEach(node -> nodes.put(node.id(), node));
+        }
         Map<Node, ListOffsetsRequest.Builder> requests = new HashMap<>();
         replicas.stream().collect(Collectors.groupingBy(Replica::broker)).forEach((broker, held) -> {
             if (isUp(broker)) {
@@ -85,6 +90,11 @@ final class KafkaReplicas implements Replicas {
                         replica,
                         silent -> Answer.unknown("broker " + silent.broker()
                                 + (isUp(silent.broker()) ? " does not answer" : " is down"))));
+    }
+
+    @Override
+    public Reassigner reassigner() {
+        return new KafkaReassigner(connection, kafka);
     }
 
     private boolean isUp(int broker) {

@@ -16,10 +16,11 @@ public interface Replicas {
      * Asks each replica for an offset of its own log, with one request for each broker, and returns an entry for each.
      * A broker that has not answered within ten seconds is given up.
      *
-     * @param replicas some of those that {@link #assignments} has returned
      * @param kind {@link OffsetKind#END} gives the end of the log here, and not the high watermark
      */
     Map<Replica, Answer> ask(Set<Replica> replicas, OffsetKind kind);
+
+    Reassigner reassigner();
 
     /** Returns the clock by which callers wait for replicas to change. */
     default Ticker ticker() {
@@ -34,7 +35,7 @@ public interface Replicas {
      */
     record Answer(long offset, int leaderEpoch, String whyUnknown) {
 
-        /** How the reason ends if a broker that is assigned to a partition has answered that it does not hold it. */
+        /** How the reason ends if the broker has answered that it does not hold the partition. */
         public static final String NO_LOG = " has no log of the partition";
 
         public static Answer of(long offset, int leaderEpoch) {
@@ -43,6 +44,10 @@ public interface Replicas {
 
         public static Answer unknown(String why) {
             return new Answer(-1, -1, why);
+        }
+
+        public boolean hasNoLog() {
+            return whyUnknown.endsWith(NO_LOG);
         }
 
         public boolean isKnown() {

@@ -25,6 +25,8 @@ public final class MemoryReplicas implements Replicas {
         public static final Log EMPTY = new Log(0, false, 0);
     }
 
+    private static final int LOCAL_RECORDS = 200;
+
     public final Map<Replica, Log> logs = new ConcurrentHashMap<>();
 
     /** Assignments that differ from {@link MemoryBrokers#replicas} and {@link MemoryBrokers#leader}. */
@@ -46,6 +48,7 @@ public final class MemoryReplicas implements Replicas {
     public Runnable onPause = () -> {};
 
     private final MemoryBrokers brokers;
+    private final MemoryReassigner reassigner = new MemoryReassigner(this);
     private final AtomicLong nanos = new AtomicLong();
 
     MemoryReplicas(MemoryBrokers brokers) {
@@ -116,12 +119,20 @@ public final class MemoryReplicas implements Replicas {
             if (withoutLog.contains(replica)) {
                 return Answer.unknown("broker " + replica.broker() + Answer.NO_LOG);
             }
+            if (kind == OffsetKind.LOCAL_START) {
+                return Answer.of(Math.max(log.start(), log.end() - LOCAL_RECORDS), 0);
+            }
             return kind == OffsetKind.END
                     ? Answer.of(log.end(), 0)
                     : Answer.of(log.start(), log.hasEpochAtStart() ? 0 : -1);
         });
         onAsked.run();
         return answers;
+    }
+
+    @Override
+    public MemoryReassigner reassigner() {
+        return reassigner;
     }
 
     /** Returns how long callers have waited in all. */
@@ -140,6 +151,7 @@ public final class MemoryReplicas implements Replicas {
             @Override
             public boolean sleep(Duration pause) {
                 nanos.addAndGet(pause.toNanos());
+                reassigner.advance();
                 onPause.run();
                 return true;
             }

@@ -1,0 +1,188 @@
+package dev.shelfmark.tool.replicas;
+
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Maps;
+import com.google.common.collect.MultimapBuilder;
+import com.google.common.collect.Sets;
+import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.retry.Ticker;
+import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.cluster.ReplicaState.Kind;
+import dev.shelfmark.tool.support.cluster.ReplicaSurvey;
+import dev.shelfmark.tool.support.console.ProgressDisplay;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.OffsetKind;
+import dev.shelfmark.tool.support.kafka.Reassigner;
+import dev.shelfmark.tool.support.kafka.Replica;
+import dev.shelfmark.tool.support.kafka.Replicas;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+
+/** Replaces late replicas. In each pass it looks at all unfinished partitions, and takes the next step of each. */
+final class Cure {
+
+    static final Duration STANDSTILL = Duration.ofMinutes(3);
+
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+
+    /** Proofs are read one at a time, and must not keep us from noticing a stalled join. */
+    private static final Duration PROOFS_PER_PASS = Duration.ofSeconds(10);
+
+    private final Replicas replicas;
+    private final Reassigner reassigner;
+    private final Ticker ticker;
+    private final Partitions partitions;
+    private final ToolContext context;
+    private final CureProgress progress;
+    private final NewReplicas newReplicas;
+    private final LeaderProofs proofs;
+    private final Set<TopicPartition> unfinished = new HashSet<>();
+    private final List<Setback> setbacks = new ArrayList<>();
+
+    Cure(Replicas replicas, Partitions partitions, ToolContext context, ProgressDisplay display) {
+        this.replicas = replicas;
+        this.reassigner = replicas.reassigner();
+        this.ticker = replicas.ticker();
+        this.partitions = partitions;
+        this.context = context;
+        this.progress = new CureProgress(replicas, display);
+        this.newReplicas = new NewReplicas(ticker);
+        this.proofs = new LeaderProofs(reassigner, partitions);
+    }
+
+    /** Cures what it can, and returns why it has left the other partitions. */
+    List<Setback> run(List<PartitionReplicas> affected) {
+        affected.forEach(partition -> unfinished.add(partition.name()));
+        while (!unfinished.isEmpty()) {
+            context.requireRunning();
+            List<PartitionReplicas> seen = partitions.glance(unfinished);
+            unfinished.retainAll(seen.stream().map(PartitionReplicas::name).collect(Collectors.toSet()));
+            Duration unchanged = progress.observe(seen, affected.size());
+            // The brokers need a moment to agree after a change, so a partition can seem blocked without being so.
+            boolean areBlocked = unchanged.compareTo(ReplicaSurvey.JOIN_TIME) >= 0
+                    && seen.stream().allMatch(this::isBlocked);
+            if (areBlocked || unchanged.compareTo(STANDSTILL) >= 0) {
+                seen.forEach(partition ->
+                        stop(isBlocked(partition) ? Setback.of(partition) : Setback.standstill(partition)));
+            } else {
+                pass(seen);
+            }
+            if (!unfinished.isEmpty() && !ticker.sleep(PAUSE)) {
+                throw CommandException.refused("interrupted before the end");
+            }
+        }
+        return setbacks;
+    }
+
+    private boolean isBlocked(PartitionReplicas partition) {
+        return partition.need().isLeftToOperator()
+                && newReplicas.joining(partition).isEmpty()
+                && !proofs.isDue(partition);
+    }
+
+    private void pass(List<PartitionReplicas> seen) {
+        ListMultimap<Need, PartitionReplicas> steps =
+                MultimapBuilder.enumKeys(Need.class).arrayListValues().build();
+        List<PartitionReplicas> unproven = new ArrayList<>();
+        for (PartitionReplicas partition : seen) {
+            List<Integer> joining = newReplicas.joining(partition);
+            List<Integer> failed = joining.stream()
+                    .filter(broker -> newReplicas.hasFailed(partition, broker))
+                    .toList();
+            if (!failed.isEmpty()) {
+                withdraw(partition, failed);
+            } else if (proofs.isDue(partition)) {
+                unproven.add(partition);
+            } else if (joining.isEmpty() || partition.need() == Need.ELECTION) {
+                steps.put(partition.need(), partition);
+            }
+        }
+        steps.get(Need.ADDING_BACK).retainAll(withoutOldLogs(steps.get(Need.ADDING_BACK)));
+        for (Need need : steps.keySet()) {
+            if (need == Need.NOTHING) {
+                finish(steps.get(need));
+            } else if (need != Need.CATCHING_UP && !need.isLeftToOperator()) {
+                take(need, steps.get(need));
+            }
+        }
+        prove(unproven);
+    }
+
+    /** A broker that learns of a removal and of the return at once would keep its late log. */
+    private Set<PartitionReplicas> withoutOldLogs(List<PartitionReplicas> returning) {
+        Set<Replica> removed = returning.stream()
+                .flatMap(partition -> partition.removed().stream().map(broker -> new Replica(partition.name(), broker)))
+                .collect(Collectors.toSet());
+        Set<TopicPartition> kept =
+                Maps.filterValues(replicas.ask(removed, OffsetKind.START), answer -> !answer.hasNoLog())
+                        .keySet()
+                        .stream()
+                        .map(Replica::partition)
+                        .collect(Collectors.toSet());
+        return returning.stream()
+                .filter(partition -> !kept.contains(partition.name()))
+                .collect(Collectors.toSet());
+    }
+
+    private void take(Need step, List<PartitionReplicas> all) {
+        Map<TopicPartition, SavedAssignment> entries = new HashMap<>();
+        Map<TopicPartition, List<Integer>> targets = new HashMap<>();
+        for (PartitionReplicas partition : all) {
+            Set<Integer> before = Set.copyOf(partition.replicas());
+            Set<Integer> after = Set.copyOf(partition.target());
+            SavedAssignment saved = partition.saved().moving(Sets.symmetricDifference(before, after));
+            boolean replacesLeader = step == Need.ELECTION && partition.is(Kind.LATE, partition.leader());
+            entries.put(
+                    partition.name(),
+                    replacesLeader && saved.unservedStart() < 0 ? saved.withUnservedStart(partition.start()) : saved);
+            targets.put(partition.name(), partition.target());
+            Sets.difference(after, before).forEach(broker -> newReplicas.watch(new Replica(partition.name(), broker)));
+        }
+        partitions.save(entries);
+        reassigner.reassign(targets);
+        if (step == Need.ELECTION) {
+            reassigner.electPreferredLeaders(targets.keySet());
+        }
+        progress.announce(step, all);
+    }
+
+    /** Left alone, a stalled replica would soon catch up as a late one. */
+    private void withdraw(PartitionReplicas partition, List<Integer> failed) {
+        List<Integer> others = partition.replicasThat(broker -> !failed.contains(broker));
+        reassigner.reassign(Map.of(partition.name(), others));
+        if (others.equals(partition.saved().replicas())) {
+            partitions.forget(List.of(partition.name()));
+        }
+        stop(Setback.failedJoin(partition, failed.get(0)));
+    }
+
+    private void finish(List<PartitionReplicas> cured) {
+        List<TopicPartition> names = cured.stream().map(PartitionReplicas::name).toList();
+        partitions.forget(names);
+        names.forEach(unfinished::remove);
+        progress.announce(Need.NOTHING, cured);
+    }
+
+    private void prove(List<PartitionReplicas> unproven) {
+        Deadline enough = Deadline.in(PROOFS_PER_PASS, ticker);
+        for (PartitionReplicas partition : unproven) {
+            if (!enough.passed()) {
+                context.requireRunning();
+                proofs.attempt(partition).ifPresent(this::stop);
+                progress.advanced();
+            }
+        }
+    }
+
+    private void stop(Setback setback) {
+        setbacks.add(setback);
+        unfinished.remove(setback.partition().name());
+    }
+}

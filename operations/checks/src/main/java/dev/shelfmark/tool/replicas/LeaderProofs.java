@@ -1,0 +1,73 @@
+package dev.shelfmark.tool.replicas;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import dev.shelfmark.tool.support.kafka.Reassigner;
+import dev.shelfmark.tool.support.kafka.Reassigner.Reading;
+import dev.shelfmark.tool.support.kafka.Replica;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Lets a whole leader prove itself by serving the partition's first record, before any other replica is removed. */
+final class LeaderProofs {
+
+    /** An expiry can overtake a read, and a broker that lacks the bucket would let each of its partitions time out. */
+    private static final int MOST_FAILURES = 3;
+
+    private final Reassigner reassigner;
+    private final Partitions partitions;
+    private final Set<Replica> proven = new HashSet<>();
+    private final Multiset<Replica> refusals = HashMultiset.create();
+    private final Multiset<Integer> timeouts = HashMultiset.create();
+
+    LeaderProofs(Reassigner reassigner, Partitions partitions) {
+        this.reassigner = reassigner;
+        this.partitions = partitions;
+    }
+
+    boolean isDue(PartitionReplicas partition) {
+        Need need = partition.need();
+        return need != Need.ELECTION
+                && partition.canLead(partition.leader())
+                && (partition.saved().unservedStart() >= 0
+                        || (need == Need.REMOVAL && !proven.contains(leaderOf(partition))));
+    }
+
+    /** Returns why the cure of the partition must stop; empty if the leader has passed, or gets another attempt. */
+    Optional<Setback> attempt(PartitionReplicas partition) {
+        long noted = partition.saved().unservedStart();
+        if (noted >= 0 && partition.start() > noted) {
+            // Nothing brings the offset back, so the operator is told once, and the next run goes on from here.
+            settle(partition);
+            return Optional.of(Setback.movedStart(partition));
+        }
+        long offset = noted >= 0 ? noted : partition.start();
+        Reading reading = timeouts.count(partition.leader()) < MOST_FAILURES
+                ? reassigner.read(partition.name(), offset)
+                : Reading.FAILED;
+        if (reading == Reading.SERVED) {
+            proven.add(leaderOf(partition));
+            timeouts.setCount(partition.leader(), 0);
+            settle(partition);
+            return Optional.empty();
+        }
+        if (reading == Reading.FAILED) {
+            timeouts.add(partition.leader());
+        } else if (refusals.add(leaderOf(partition), 1) + 1 < MOST_FAILURES) {
+            return Optional.empty();
+        }
+        return Optional.of(Setback.notServed(partition, offset));
+    }
+
+    private void settle(PartitionReplicas partition) {
+        if (partition.saved().unservedStart() >= 0) {
+            partitions.save(Map.of(partition.name(), partition.saved().withUnservedStart(-1)));
+        }
+    }
+
+    private static Replica leaderOf(PartitionReplicas partition) {
+        return new Replica(partition.name(), partition.leader());
+    }
+}

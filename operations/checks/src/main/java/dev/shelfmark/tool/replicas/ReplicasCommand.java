@@ -1,0 +1,250 @@
+package dev.shelfmark.tool.replicas;
+
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.store.admin.TopicPattern;
+import dev.shelfmark.tool.support.cli.BrokerOptions;
+import dev.shelfmark.tool.support.cli.ConfigOption;
+import dev.shelfmark.tool.support.cli.Confirmation;
+import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.cluster.ReplicaState.Kind;
+import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.console.MessageWriter;
+import dev.shelfmark.tool.support.console.OutputOption;
+import dev.shelfmark.tool.support.console.ProgressDisplay;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.failure.ExitCode;
+import dev.shelfmark.tool.support.kafka.Acls;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.Reassigner;
+import dev.shelfmark.tool.support.kafka.TopicInfo;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.function.Predicate;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code shelfmark replicas}: lists the late replicas of tiered topics, and replaces them. */
+@Command(
+        name = "replicas",
+        description = {
+            "Lists the late replicas, which can lose tiered records when they lead, and replaces them. The"
+                    + " command asks only the brokers, so it works without a database or the plugin.",
+            "The exit code is 1 while a replica is late or cannot be examined, or a cure is unfinished. "
+                    + ReplicasCommand.ACLS + " " + Acls.ADVICE + "."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  shelfmark replicas --bootstrap-server broker:9092",
+            "  shelfmark replicas --cure --yes"
+        })
+public final class ReplicasCommand implements Callable<Integer> {
+
+    static final String ACLS = "The cure needs Describe and Alter on the cluster; Describe, DescribeConfigs and Read on"
+            + " the topics; and Read and Delete on the group " + Reassigner.GROUP + ".";
+
+    /** Finding the offsets of each takes several reads from the bucket. */
+    private static final int MOST_GIVEN_UP = 20;
+
+    @Mixin
+    private final ConfigOption config = new ConfigOption();
+
+    @Mixin
+    private final BrokerOptions brokers = new BrokerOptions();
+
+    @Option(
+            names = "--topic",
+            paramLabel = "PATTERN",
+            description = "Include only topics with this name or id. A name may contain the wildcards * and ?.")
+    private @Nullable String topic;
+
+    @Option(
+            names = "--partition",
+            paramLabel = "N",
+            split = ",",
+            description = "Include only these partitions, separated by commas.")
+    private Set<Integer> numbers = new HashSet<>();
+
+    @Option(
+            names = "--cure",
+            description = "Elect whole leaders, and remove and add back the late replicas. The original assignments are"
+                    + " saved in Kafka first, so you can repeat a cure that was interrupted.")
+    private boolean cure;
+
+    @Mixin
+    private final Confirmation confirmation = new Confirmation();
+
+    @Mixin
+    private final OutputOption output = new OutputOption();
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    private final ToolCommands commands = new ToolCommands(brokers, config);
+
+    @Override
+    public Integer call() {
+        if (confirmation.isGiven() && !cure) {
+            throw CommandException.usage("--yes needs --cure, too");
+        }
+        output.require(ReplicaRow.COLUMNS);
+        ToolContext context = ToolContext.of(spec);
+        ProgressDisplay progress =
+                new ProgressDisplay(spec.commandLine().getErr(), context.terminal(), System::nanoTime);
+        try (Brokers kafka = context.brokers().connect(brokers.required())) {
+            return (run(kafka, context, progress) ? ExitCode.OK : ExitCode.REFUSED).code();
+        } catch (CommandException e) {
+            throw cure && e.getCause() instanceof AuthorizationException ? e.withSteps(List.of(ACLS)) : e;
+        } finally {
+            progress.end();
+        }
+    }
+
+    /** Returns whether all selected replicas are whole in the end. */
+    private boolean run(Brokers kafka, ToolContext context, ProgressDisplay progress) {
+        Map<String, TopicInfo> topics = selectedTopics(kafka);
+        Predicate<TopicPartition> wanted = partition ->
+                topics.containsKey(partition.topic()) && (numbers.isEmpty() || numbers.contains(partition.partition()));
+        Partitions partitions = new Partitions(kafka, topics, progress);
+        loadSaved(partitions, wanted, progress);
+        List<PartitionReplicas> affected = partitions.survey(wanted);
+        if (partitions.surveyed() == 0) {
+            throw CommandException.refused("this login sees no partition of a tiered topic"
+                    + (topic == null && numbers.isEmpty() ? "" : " that matches --topic and --partition")
+                    + ", so no replica was examined");
+        }
+        if (!affected.isEmpty() || !output.isTable()) {
+            output.print(
+                    ReplicaRow.COLUMNS,
+                    affected.stream().flatMap(ReplicaRow::of).toList(),
+                    spec.commandLine().getOut());
+        }
+        if (affected.isEmpty()) {
+            progress.line("no late replicas in " + Formats.count(partitions.surveyed(), "partition"));
+            return true;
+        }
+        if (!cure) {
+            progress.next("restart no broker while a replica is late, and add --cure to see how to replace it");
+            return false;
+        }
+        refuseReassignmentsOntoLateReplicas(affected);
+        if (!confirmation.isGiven()) {
+            report(
+                    affected.stream()
+                            .filter(each -> each.need().isLeftToOperator())
+                            .map(Setback::of)
+                            .toList(),
+                    kafka);
+            progress.next(
+                    "nothing was changed. Pause tools that reassign partitions, and add --yes to follow the plan");
+            return false;
+        }
+        return cure(new Cure(kafka.replicas(), partitions, context, progress), affected, kafka, progress);
+    }
+
+    private Map<String, TopicInfo> selectedTopics(Brokers kafka) {
+        Map<String, TopicInfo> selected = new HashMap<>();
+        TopicPattern pattern = new TopicPattern(topic == null ? "*" : topic);
+        Set<String> denied = new TreeSet<>();
+        kafka.topics(denied::add).forEach((id, info) -> {
+            if (pattern.matches(KafkaMapping.uuid(id), info.name())) {
+                selected.put(info.name(), info);
+            }
+        });
+        denied.removeIf(name -> !pattern.matches(new UUID(0, 0), name));
+        if (!denied.isEmpty()) {
+            throw CommandException.refused("cannot tell whether " + Formats.some(denied) + " use tiered storage,"
+                    + " because this login lacks DescribeConfigs on them. Choose other topics with --topic, or use"
+                    + " another login. " + Acls.ADVICE);
+        }
+        return selected;
+    }
+
+    /** The list is also for logins that may not see the group. */
+    private void loadSaved(Partitions partitions, Predicate<TopicPartition> wanted, ProgressDisplay progress) {
+        try {
+            partitions.loadSaved(wanted);
+        } catch (CommandException e) {
+            if (cure || e.exitCode() != ExitCode.KAFKA) {
+                throw e;
+            }
+            progress.warning("did not look for an unfinished cure: " + e.getMessage());
+        }
+    }
+
+    private void refuseReassignmentsOntoLateReplicas(List<PartitionReplicas> affected) {
+        List<PartitionReplicas> endangered = affected.stream()
+                .filter(partition -> partition.need() == Need.CANCELLATION)
+                .toList();
+        if (!endangered.isEmpty()) {
+            throw CommandException.refused("a reassignment is adding late replicas to "
+                            + Formats.some(endangered.stream()
+                                    .map(PartitionReplicas::name)
+                                    .toList())
+                            + ", and may remove the whole ones when it finishes. Nothing was changed")
+                    .withSteps(cancellation(endangered));
+        }
+    }
+
+    private List<String> cancellation(List<PartitionReplicas> endangered) {
+        return List.of(
+                "Pause the tool that started the reassignment, and cancel it at once:\n"
+                        + commands.cancelReassignments(endangered),
+                "Correct the new replicas' access to the bucket before you repeat the reassignment.",
+                Setback.AGAIN);
+    }
+
+    private boolean cure(Cure cure, List<PartitionReplicas> affected, Brokers kafka, ProgressDisplay progress) {
+        List<TopicPartition> ledLate = affected.stream()
+                .filter(partition -> partition.is(Kind.LATE, partition.leader()))
+                .map(PartitionReplicas::name)
+                .toList();
+        if (!ledLate.isEmpty()) {
+            progress.warning("a late replica has led " + Formats.some(ledLate) + ", so consumer groups may have skipped"
+                    + " records (docs/guides/late-replicas.md#check-the-consumer-groups)");
+        }
+        List<Setback> setbacks = cure.run(affected);
+        progress.end();
+        report(setbacks, kafka);
+        progress.line("cured " + Formats.count(affected.size() - setbacks.size()) + " of "
+                + Formats.count(affected.size(), "partition"));
+        return setbacks.isEmpty();
+    }
+
+    private void report(List<Setback> setbacks, Brokers kafka) {
+        MessageWriter err = new MessageWriter(spec.commandLine().getErr());
+        GivingUp givingUp = new GivingUp(kafka.replicas(), commands);
+        Map<List<String>, List<Setback>> bySteps = new LinkedHashMap<>();
+        int givenUp = 0;
+        for (Setback setback : setbacks) {
+            List<String> steps = setback.steps();
+            if (setback.partition().need() == Need.CANCELLATION) {
+                steps = cancellation(List.of(setback.partition()));
+            } else if (steps.isEmpty()) {
+                steps = givenUp++ < MOST_GIVEN_UP
+                        ? givingUp.steps(setback.partition())
+                        : List.of("Run the cure for these partitions alone, with --topic and --partition.");
+            }
+            bySteps.computeIfAbsent(steps, unused -> new ArrayList<>()).add(setback);
+        }
+        bySteps.forEach((steps, same) -> {
+            same.forEach(
+                    setback -> err.line("cannot cure " + setback.partition().name() + ": " + setback.cause()));
+            err.steps(steps);
+        });
+    }
+}

@@ -1,0 +1,124 @@
+package dev.shelfmark.tool.replicas;
+
+import dev.shelfmark.tool.support.cluster.ReplicaState.Kind;
+import dev.shelfmark.tool.support.console.Formats;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * Why the cure cannot finish a partition.
+ *
+ * @param steps what the operator can do. Partitions with the same steps are reported together
+ */
+record Setback(PartitionReplicas partition, String cause, List<String> steps) {
+
+    static final String AGAIN = "Run the cure again.";
+
+    /** Describes a need that is {@linkplain Need#isLeftToOperator left to the operator}. */
+    static Setback of(PartitionReplicas partition) {
+        return switch (partition.need()) {
+            case CANCELLATION ->
+                new Setback(
+                        partition,
+                        "a reassignment is adding a late replica, and may remove the whole ones when it finishes",
+                        List.of());
+            case END_OF_REASSIGNMENT ->
+                new Setback(
+                        partition,
+                        "a reassignment that the cure did not start is in progress",
+                        List.of("Wait for the reassignment, or cancel it.", AGAIN));
+            case ANOTHER_BROKER ->
+                new Setback(
+                        partition,
+                        "fewer than min.insync.replicas would remain, and no other broker is running",
+                        List.of(
+                                "Start another broker, or lower the topic's min.insync.replicas if its owners accept"
+                                        + " the risk.",
+                                AGAIN));
+            case GIVING_UP -> allLate(partition);
+            default ->
+                new Setback(
+                        partition,
+                        partition.awaited().stream()
+                                .map(broker -> whyAwaited(partition, broker))
+                                .collect(Collectors.joining(", and ")),
+                        List.of("Bring those replicas back in sync.", AGAIN));
+        };
+    }
+
+    private static String whyAwaited(PartitionReplicas partition, int broker) {
+        if (partition.removed().contains(broker)) {
+            return "broker " + broker + " is down, so its replica cannot be added back";
+        }
+        return partition.is(Kind.UNEXAMINED, broker)
+                ? "broker " + broker + " was not examined, because "
+                        + partition.state(broker).why()
+                : "broker " + broker + " is out of sync";
+    }
+
+    /** Its steps need offsets that only reading can find, so {@link GivingUp} adds them. */
+    static Setback allLate(PartitionReplicas partition) {
+        return new Setback(partition, "no replica is whole", List.of());
+    }
+
+    static Setback movedStart(PartitionReplicas partition) {
+        return new Setback(
+                partition,
+                "the log start offset has moved from " + partition.saved().unservedStart() + " to " + partition.start()
+                        + " since before the election",
+                List.of(
+                        "If neither retention nor kafka-delete-records.sh explains that, a late leader has given up"
+                                + " those records. Then copy the partition's objects at once, and follow"
+                                + " docs/guides/troubleshooting.md#a-late-leader-has-deleted-records.",
+                        "Run the cure again, which goes on from the new offset."));
+    }
+
+    static Setback notServed(PartitionReplicas partition, long offset) {
+        return new Setback(
+                partition,
+                "broker " + partition.leader() + " leads, but does not serve offset " + offset
+                        + ", so no replica was removed",
+                List.of("Run 'shelfmark check --probe', and remove the cause that it reports.", AGAIN));
+    }
+
+    /** Describes a new replica that has not become whole, and that the cure has removed again. */
+    static Setback failedJoin(PartitionReplicas partition, int broker) {
+        String replica = "the new replica on broker " + broker;
+        String removed = ", so it was removed again";
+        if (partition.hasNoWholeReplica()) {
+            return new Setback(partition, "no replica is whole, nor did " + replica + " become so", List.of());
+        }
+        if (partition.isInSync(broker)) {
+            return new Setback(
+                    partition,
+                    replica + " has caught up, but is late again" + removed,
+                    List.of(
+                            "Search that broker's log for 'Error building remote log auxiliary state'. If you find it,"
+                                    + " correct the broker's access to the bucket.",
+                            "Otherwise, it has copied the epochs of a segment that a late leader uploaded. Wait until a"
+                                    + " newer segment has left the leader's disk (docs/guides/late-replicas.md#if-the-cure-stops).",
+                            AGAIN));
+        }
+        String what = partition.is(Kind.LATE, broker)
+                ? " has not read its leader epochs from the bucket"
+                : " has not begun to join";
+        return new Setback(
+                partition,
+                replica + what + " within " + Formats.duration(NewReplicas.STALL.toMillis()) + removed,
+                List.of(
+                        "Search that broker's log for 'Error building remote log auxiliary state', which has the cause.",
+                        "Correct it. Restart the broker only if 'shelfmark replicas' lists no late replica that is in"
+                                + " sync.",
+                        "Run the cure again, which adds the replica back. Until then, stop no other broker."));
+    }
+
+    static Setback standstill(PartitionReplicas partition) {
+        return new Setback(
+                partition,
+                "it still needs " + partition.need().label() + ", but nothing has changed for "
+                        + Formats.duration(Cure.STANDSTILL.toMillis()),
+                List.of(
+                        "Look at the logs of its brokers and of the controller, and at any replication throttle.",
+                        AGAIN));
+    }
+}

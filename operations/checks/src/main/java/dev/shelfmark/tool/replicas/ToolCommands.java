@@ -1,0 +1,48 @@
+package dev.shelfmark.tool.replicas;
+
+import com.google.common.collect.ImmutableMap;
+import dev.shelfmark.tool.support.cli.BrokerOptions;
+import dev.shelfmark.tool.support.cli.ConfigOption;
+import dev.shelfmark.tool.support.console.Json;
+import dev.shelfmark.tool.support.console.Shell;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
+
+/** The command lines that we advise, with the options by which this run has reached the brokers. */
+record ToolCommands(BrokerOptions brokers, ConfigOption config) {
+
+    /** Returns options that begin with a space, or nothing. */
+    String forShelfmark() {
+        return config.path()
+                        .map(file -> " --config " + Shell.quote(file.toString()))
+                        .orElse("")
+                + (brokers.isLeftToFile() ? "" : " " + brokers.forKafkasTools());
+    }
+
+    /** Kafka 3.9's {@code --cancel} ignores a reassignment that only adds replicas, so we go back to the former ones. */
+    String cancelReassignments(List<PartitionReplicas> partitions) {
+        return "kafka-reassign-partitions.sh " + brokers.forKafkasTools()
+                + " --execute --additional --reassignment-json-file "
+                + file(partitions.stream()
+                        .map(partition -> entry(
+                                partition.name(),
+                                "replicas",
+                                partition.replicasThat(broker ->
+                                        !partition.reassignment().adding().contains(broker))))
+                        .toList());
+    }
+
+    String deleteRecordsBefore(TopicPartition partition, long offset) {
+        return "kafka-delete-records.sh " + brokers.forKafkasTools() + " --offset-json-file "
+                + file(List.of(entry(partition, "offset", offset)));
+    }
+
+    private static Map<String, Object> entry(TopicPartition partition, String key, Object value) {
+        return ImmutableMap.of("topic", partition.topic(), "partition", partition.partition(), key, value);
+    }
+
+    private static String file(List<Map<String, Object>> entries) {
+        return "<(echo " + Shell.quote(Json.line(ImmutableMap.of("version", 1, "partitions", entries))) + ")";
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * {@code replicas}: lists late replicas, and replaces them. {@code PartitionReplicas} decides what a partition needs next,
+ * from what the brokers say and what is saved in the cluster, so {@code Cure} can be killed and repeated at any point.
+ */
+@NullMarked
+package dev.shelfmark.tool.replicas;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,359 @@
+package dev.shelfmark.tool.replicas;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Assignment;
+import dev.shelfmark.tool.support.kafka.MemoryBrokers;
+import dev.shelfmark.tool.support.kafka.MemoryReassigner;
+import dev.shelfmark.tool.support.kafka.MemoryReplicas;
+import dev.shelfmark.tool.support.kafka.MemoryReplicas.Log;
+import dev.shelfmark.tool.support.kafka.Reassigner.Reading;
+import dev.shelfmark.tool.support.kafka.Replica;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.GroupAuthorizationException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Four brokers, and a topic with {@code min.insync.replicas=2}. */
+final class ReplicasCommandTest {
+
+    private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+    private static final TopicPartition OTHER = new TopicPartition("orders", 1);
+
+    private final Shell shell;
+    private MemoryReplicas replicas;
+    private MemoryReassigner kafka;
+
+    ReplicasCommandTest(@TempDir Path directory) throws IOException {
+        shell = new Shell(directory);
+        newCluster();
+    }
+
+    private void newCluster() {
+        shell.brokers = new MemoryBrokers(Shell.CLUSTER, 1);
+        shell.brokers.registered.putAll(Map.of(2, true, 3, true, 4, true));
+        shell.brokers.topics.put(Uuid.randomUuid(), MemoryBrokers.tiered("orders", "min.insync.replicas=2"));
+        replicas = shell.brokers.replicas();
+        kafka = replicas.reassigner();
+        replicas.assign(ORDERS, 2, 1, 3);
+    }
+
+    private Shell.Result run(String options) {
+        return shell.run(("replicas --bootstrap-server broker:9092 " + options).strip());
+    }
+
+    private Shell.Result cure() {
+        return run("--cure --yes");
+    }
+
+    private List<Integer> replicasOf(TopicPartition partition) {
+        return kafka.assignment(partition).replicas();
+    }
+
+    private boolean isWhole(int broker) {
+        return replicas.logs
+                .getOrDefault(new Replica(ORDERS, broker), Log.WHOLE)
+                .hasEpochAtStart();
+    }
+
+    private static List<Integer> numbers(String text) {
+        return Stream.of(text.split(" ", -1)).map(Integer::valueOf).toList();
+    }
+
+    @Test
+    void listsEachLateReplicaWithItsPlanAndChangesNothingWithoutYes() {
+        assertThat(run("").exits(0).err()).contains("no late replicas in 1 partition");
+        replicas.makeLate(ORDERS, 2);
+        replicas.assign(OTHER, 1, 2);
+        replicas.makeLate(OTHER, 2);
+        kafka.onChange = () -> {
+            throw new AssertionError("changed");
+        };
+
+        Shell.Result list = run("--output json").exits(1);
+
+        assertThat(list.values("broker")).containsExactly("2", "2");
+        assertThat(list.values("needs")).containsExactly("election", "spare-replica");
+        assertThat(list.values("plan"))
+                .containsExactly(
+                        "elect broker 1; read offset 0 from the whole leader; remove this replica; add it back; restore"
+                                + " the replicas 2,1,3",
+                        "read offset 0 from the whole leader; borrow broker 3; remove this replica; add it back; restore"
+                                + " the replicas 1,2");
+        assertThat(run("--cure").exits(1).err()).contains("--yes");
+        assertThat(run("--partition 1 --output json").values("partition")).containsExactly("1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--yes, 2", "--topic order, 1", "--partition 7, 1", "--columns nonsense, 2"})
+    void aMistakeIsNotTakenForAHealthyCluster(String options, int exit) {
+        assertThat(run(options).exits(exit).err()).startsWith("shelfmark: error: ");
+    }
+
+    /** The last two have no whole replica, but their late leader can start one. */
+    @ParameterizedTest(name = "replicas {0}, of which {1} are late")
+    @CsvSource({"2 1 3, 2", "1 3 2, 2", "2 1, 2", "2 3 1, 2 3", "1 2 3 4, 2 3 4", "2 1, 2 1", "2, 2"})
+    void aCureThatIsKilledAfterAnyChangeIsFinishedByTheNext(String original, String late) {
+        AtomicInteger changesLeft = new AtomicInteger();
+        for (int killedAfter = 1; changesLeft.get() <= 0; killedAfter++) {
+            newCluster();
+            replicas.assign(ORDERS, numbers(original).toArray(Integer[]::new));
+            numbers(late).forEach(broker -> replicas.makeLate(ORDERS, broker));
+            changesLeft.set(killedAfter);
+            List<Assignment> history = new ArrayList<>();
+            kafka.onChange = () -> {
+                Assignment now = kafka.assignment(ORDERS);
+                history.add(now);
+                if (!now.replicas().equals(numbers(original))) {
+                    assertThat(kafka.notes)
+                            .as("what is saved after %s", history)
+                            .containsKey(ORDERS);
+                }
+                if (changesLeft.decrementAndGet() == 0) {
+                    throw CommandException.refused("killed");
+                }
+            };
+
+            if (cure().exit() != 0) {
+                cure().exits(0);
+            }
+
+            assertThat(replicasOf(ORDERS)).isEqualTo(numbers(original)).allMatch(this::isWhole);
+            assertThat(kafka.notes).isEmpty();
+            assertThat(history)
+                    .allSatisfy(then -> assertThat(then.inSync())
+                            .hasSizeGreaterThanOrEqualTo(
+                                    Math.min(2, numbers(original).size())));
+            run("").exits(0);
+        }
+    }
+
+    @Test
+    void theNewLeaderServesTheStartFromBeforeTheElectionBeforeAnyRemoval() {
+        replicas.logs.put(new Replica(ORDERS, 2), new Log(50, false, 1_000));
+        List<String> reads = new ArrayList<>();
+        kafka.reads = (partition, offset) -> {
+            reads.add(offset + " from " + kafka.assignment(partition).leader() + " of " + replicasOf(partition));
+            return Reading.SERVED;
+        };
+
+        assertThat(cure().exits(0).err()).contains("#check-the-consumer-groups", "cured 1 of 1 partition");
+
+        assertThat(reads).containsExactly("50 from 1 of [1, 3, 2]");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"OUT_OF_RANGE", "FAILED"})
+    void aLeaderThatDoesNotServeTheStartKeepsAllReplicasButHoldsUpNoOtherPartition(Reading reading) {
+        replicas.makeLate(ORDERS, 2);
+        replicas.assign(OTHER, 1, 2, 3);
+        replicas.makeLate(OTHER, 2);
+        kafka.reads = (partition, offset) -> partition.equals(ORDERS) ? reading : Reading.SERVED;
+
+        assertThat(cure().exits(1).err())
+                .contains("cannot cure orders-0: broker 1 leads, but does not serve offset 0", "cured 1 of 2");
+
+        assertThat(replicasOf(ORDERS)).containsExactly(1, 3, 2);
+    }
+
+    @Test
+    void aStartThatMovesWithTheElectionStopsTheCureOnce() {
+        replicas.makeLate(ORDERS, 2);
+        kafka.onChange = () -> {
+            replicas.logs.put(new Replica(ORDERS, 1), new Log(300, true, 1_000));
+            kafka.onChange = () -> {};
+        };
+
+        assertThat(cure().exits(1).err()).contains("has moved from 0 to 300");
+        assertThat(replicasOf(ORDERS)).containsExactly(1, 3, 2);
+
+        cure().exits(0);
+    }
+
+    @Test
+    void aNewReplicaThatStallsIsRemovedAgainAndAddedBackByTheNextCure() {
+        replicas.makeLate(ORDERS, 2);
+        kafka.stalling.add(2);
+
+        assertThat(cure().exits(1).err())
+                .contains("the new replica on broker 2 has not read its leader epochs", "1 of 1 partition left");
+        assertThat(replicasOf(ORDERS)).containsExactly(1, 3);
+        assertThat(run("--output json").exits(1).values("state")).containsExactly("removed");
+
+        kafka.stalling.clear();
+        cure().exits(0);
+        assertThat(replicasOf(ORDERS)).containsExactly(2, 1, 3);
+    }
+
+    @Test
+    void aNewReplicaThatCatchesUpLateIsNotReplacedForEver() {
+        replicas.makeLate(ORDERS, 2);
+        kafka.joins = replica -> Log.LATE;
+
+        assertThat(cure().exits(1).err()).contains("has caught up, but is late again");
+
+        assertThat(replicasOf(ORDERS)).containsExactly(1, 3);
+    }
+
+    @Test
+    void aWholeReplicaThatCopiesSlowlyIsAwaitedUntilItStandsStill() {
+        replicas.makeLate(ORDERS, 2);
+        kafka.stalling.add(2);
+        replicas.onPause = () -> {
+            if (!kafka.reassignments().isEmpty()) {
+                long copied = Math.min(600, replicas.waited().toSeconds());
+                replicas.logs.put(new Replica(ORDERS, 2), new Log(0, true, copied));
+            }
+        };
+
+        assertThat(cure().exits(1).err()).contains("400 offsets to go", "nothing has changed for 3 min");
+
+        assertThat(replicas.waited().toSeconds()).isGreaterThan(600);
+        assertThat(replicasOf(ORDERS)).contains(2);
+    }
+
+    @Test
+    void withoutASpareBrokerItElectsButKeepsMinInSyncReplicas() {
+        replicas.assign(ORDERS, 2, 1);
+        replicas.makeLate(ORDERS, 2);
+        shell.brokers.registered.putAll(Map.of(3, false, 4, false));
+
+        assertThat(cure().exits(1).err()).contains("fewer than min.insync.replicas would remain");
+        assertThat(kafka.assignment(ORDERS).leader()).isEqualTo(1);
+        assertThat(kafka.assignment(ORDERS).inSync()).containsExactlyInAnyOrder(1, 2);
+
+        shell.brokers.registered.put(3, true);
+        cure().exits(0);
+        assertThat(replicasOf(ORDERS)).containsExactly(2, 1);
+    }
+
+    @Test
+    void stalledReplicasAreReplacedEvenWithoutASpareBroker() {
+        replicas.assign(ORDERS, 1, List.of(1, 2, 3, 4), Set.of(1));
+        Stream.of(2, 3, 4).forEach(broker -> replicas.makeLate(ORDERS, broker));
+
+        cure().exits(0);
+
+        assertThat(kafka.assignment(ORDERS).inSync()).hasSize(4);
+    }
+
+    @Test
+    void aReplicaThatWasNotExaminedIsNeitherElectedNorCounted() {
+        replicas.makeLate(ORDERS, 2);
+        replicas.silent.add(1);
+
+        assertThat(cure().exits(1).err()).contains("broker 1 was not examined, because broker 1 does not answer");
+
+        assertThat(replicasOf(ORDERS)).containsExactly(3, 1, 2);
+    }
+
+    @Test
+    void stopsAtAReassignmentOntoALateReplicaAndPrintsItsCancellation() {
+        replicas.assign(OTHER, 2, 1, 3);
+        replicas.makeLate(OTHER, 2);
+        kafka.stalling.add(4);
+        kafka.reassign(Map.of(ORDERS, List.of(4)));
+
+        assertThat(cure().exits(1).err())
+                .contains("kafka-reassign-partitions.sh --bootstrap-server broker:9092 --execute --additional")
+                .containsPattern("\"topic\":\"orders\",\"partition\":0,\"replicas\":\\[[123],[123],[123]]");
+
+        assertThat(kafka.notes).isEmpty();
+        assertThat(replicasOf(OTHER)).containsExactly(2, 1, 3);
+    }
+
+    @Test
+    void anOrdinaryReassignmentIsNoReasonToStop() {
+        kafka.reassign(Map.of(ORDERS, List.of(4, 1, 3)));
+
+        assertThat(cure().exits(0).err()).contains("no late replicas");
+    }
+
+    @Test
+    void aReassignmentAfterAKillIsNotUndone() {
+        replicas.makeLate(ORDERS, 2);
+        kafka.stalling.add(2);
+        cure().exits(1);
+        replicas.assign(ORDERS, 1, 3, 4);
+
+        assertThat(cure().exits(0).err()).contains("somebody has reassigned orders-0");
+
+        assertThat(replicasOf(ORDERS)).containsExactly(1, 3, 4);
+        assertThat(kafka.notes).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 800", "false, 800", "false, 317", "false, 1"})
+    void ifAllReplicasAreLateItPrintsHowToSaveAndGiveUpWhatNoBrokerServes(boolean hasSpare, long firstEpoch) {
+        Stream.of(1, 2, 3).forEach(broker -> replicas.makeLate(ORDERS, broker));
+        shell.brokers.registered.put(4, hasSpare);
+        kafka.stalling.add(4);
+        kafka.reads = (partition, offset) -> offset < firstEpoch ? Reading.OUT_OF_RANGE : Reading.SERVED;
+
+        assertThat(cure().exits(1).err())
+                .contains(
+                        "no replica is whole",
+                        "--to-offset " + (firstEpoch - 1) + " ",
+                        "\"offset\":" + firstEpoch + "}");
+
+        assertThat(replicasOf(ORDERS)).containsExactly(2, 1, 3);
+        assertThat(kafka.notes).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SERVED, give up nothing", "FAILED, does not show which"})
+    void noDeletionIsAdvisedUnlessTheLeaderRefusesTheRecords(Reading reading, String advice) {
+        replicas.assign(ORDERS, 1, 2, 3, 4);
+        Stream.of(1, 2, 3, 4).forEach(broker -> replicas.makeLate(ORDERS, broker));
+        kafka.reads = (partition, offset) -> reading;
+
+        assertThat(run("--cure").exits(1).err()).contains(advice);
+    }
+
+    @Test
+    void aLoginThatCannotSaveChangesNothingAndLearnsTheAcls() {
+        replicas.makeLate(ORDERS, 2);
+        kafka.onChange = () -> {
+            throw CommandException.kafka("denied", new GroupAuthorizationException("denied"));
+        };
+
+        assertThat(cure().exits(4).err()).contains("Read and Delete on the group shelfmark-replicas");
+
+        assertThat(replicasOf(ORDERS)).containsExactly(2, 1, 3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"''", "{}", "null"})
+    void anOffsetThatSomebodyElseHasCommittedIsRefused(String note) {
+        kafka.notes.put(ORDERS, note);
+
+        assertThat(cure().exits(1).err()).contains("that this release has not saved");
+    }
+
+    @Test
+    void theSavedFormStaysReadable() {
+        replicas.assign(ORDERS, 1, 3);
+        replicas.withoutLog.add(new Replica(ORDERS, 2));
+        kafka.notes.put(
+                ORDERS,
+                "{\"topicId\":\"" + kafka.assignment(ORDERS).topicId()
+                        + "\",\"replicas\":[2,1,3],\"moved\":[2],\"unservedStart\":-1}");
+
+        cure().exits(0);
+
+        assertThat(replicasOf(ORDERS)).containsExactly(2, 1, 3);
+    }
+}

@@ -1,0 +1,45 @@
+package dev.shelfmark.tool.support.kafka;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+
+/** What it takes to replace replicas safely. Every call may be repeated. */
+public interface Reassigner {
+
+    /** The consumer group in whose committed offsets the {@link #notes} are kept. It never has members. */
+    String GROUP = "shelfmark-replicas";
+
+    /** A reassignment that has not finished. */
+    record Reassignment(Set<Integer> adding, Set<Integer> removing) {
+        public static final Reassignment NONE = new Reassignment(Set.of(), Set.of());
+    }
+
+    /** What came of asking a leader for a record. */
+    enum Reading {
+        SERVED,
+        /** The leader says that it has no such offset. */
+        OUT_OF_RANGE,
+        /** The leader has failed, or stayed silent, for half a minute. */
+        FAILED
+    }
+
+    Map<TopicPartition, Reassignment> reassignments();
+
+    /** Asks for these lists of replicas, which replace the targets of any reassignments in progress. Does not wait. */
+    void reassign(Map<TopicPartition, List<Integer>> replicas);
+
+    /** Lets the first replica of each partition lead, provided that it is in sync. */
+    void electPreferredLeaders(Set<TopicPartition> partitions);
+
+    /** Fetches from an offset of the partition's leader, as a consumer does. */
+    Reading read(TopicPartition partition, long offset);
+
+    /** Returns the texts that {@link #putNotes} has stored in the cluster. Kafka drops them with their topic. */
+    Map<TopicPartition, String> notes();
+
+    void putNotes(Map<TopicPartition, String> notes);
+
+    void removeNotes(Set<TopicPartition> partitions);
+}
