@@ -170,7 +170,7 @@ final class WithoutDatabaseBrokerTest {
                     .contains("Kafka 3.9");
             assertThat(ask(cluster, 1, "report", "--file=" + directory.resolve("report.html"), config))
                     .contains(unexamined);
-            ask(cluster, 0, "history", config);
+            assertThat(ask(cluster, 1, "history", config)).contains("rows may be missing");
 
             String tooOld = "needs Kafka 3.9 or newer, but broker 1 runs an older release";
             assertThat(ask(cluster, 1, "clean", "--plan=" + directory.resolve("plan.jsonl"), config, bucket))
