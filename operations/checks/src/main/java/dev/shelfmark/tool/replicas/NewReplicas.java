@@ -50,7 +50,8 @@ final class NewReplicas {
     /** Whether a replica that {@link #joining} has returned will not become whole. */
     boolean hasFailed(PartitionReplicas partition, int broker) {
         Join join = joins.get(new Replica(partition.name(), broker));
-        if (join == null) {
+        // A replica that cannot be examined may have become whole, and may even be the only one.
+        if (join == null || partition.is(Kind.UNEXAMINED, broker)) {
             return false;
         }
         if (partition.isInSync(broker) && partition.is(Kind.LATE, broker)) {

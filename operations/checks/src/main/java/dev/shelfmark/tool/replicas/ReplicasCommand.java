@@ -60,6 +60,8 @@ public final class ReplicasCommand implements Callable<Integer> {
     /** Finding the offsets of each takes several reads from the bucket. */
     private static final int MOST_GIVEN_UP = 20;
 
+    private static final int MOST_NAMED = 20;
+
     @Mixin
     private final ConfigOption config = new ConfigOption();
 
@@ -242,8 +244,13 @@ public final class ReplicasCommand implements Callable<Integer> {
             bySteps.computeIfAbsent(steps, unused -> new ArrayList<>()).add(setback);
         }
         bySteps.forEach((steps, same) -> {
-            same.forEach(
-                    setback -> err.line("cannot cure " + setback.partition().name() + ": " + setback.cause()));
+            same.stream()
+                    .limit(MOST_NAMED)
+                    .forEach(setback ->
+                            err.line("cannot cure " + setback.partition().name() + ": " + setback.cause()));
+            if (same.size() > MOST_NAMED) {
+                err.line("the same steps apply to " + Formats.count((long) same.size() - MOST_NAMED, "more partition"));
+            }
             err.steps(steps);
         });
     }

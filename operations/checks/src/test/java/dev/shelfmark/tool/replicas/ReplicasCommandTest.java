@@ -226,6 +226,17 @@ final class ReplicasCommandTest {
     }
 
     @Test
+    void aNewReplicaThatCannotBeExaminedStaysBecauseItMayBeTheOnlyWholeOne() {
+        replicas.assign(ORDERS, 2);
+        replicas.makeLate(ORDERS, 2);
+        kafka.onChange = () -> replicas.silent.add(2);
+
+        cure().exits(1);
+
+        assertThat(replicasOf(ORDERS)).hasSize(2);
+    }
+
+    @Test
     void withoutASpareBrokerItElectsButKeepsMinInSyncReplicas() {
         replicas.assign(ORDERS, 2, 1);
         replicas.makeLate(ORDERS, 2);
