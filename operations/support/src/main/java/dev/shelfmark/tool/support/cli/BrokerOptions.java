@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.support.cli;
 
+import dev.shelfmark.tool.support.console.Shell;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.KafkaConnection;
@@ -78,8 +79,9 @@ public final class BrokerOptions {
 
     /** Returns the options with which one of Kafka's own tools reaches these brokers. */
     public String forKafkasTools() {
-        String file = commandConfig == null ? "CLIENT_PROPERTIES" : commandConfig.toString();
-        return "--bootstrap-server " + required() + (clientProperties().isEmpty() ? "" : " --command-config " + file);
+        String file = commandConfig == null ? "CLIENT_PROPERTIES" : Shell.quote(commandConfig.toString());
+        return "--bootstrap-server " + Shell.quote(required().toString())
+                + (clientProperties().isEmpty() ? "" : " --command-config " + file);
     }
 
     private Properties clientProperties() {
