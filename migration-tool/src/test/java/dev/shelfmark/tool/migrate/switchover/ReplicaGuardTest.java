@@ -66,6 +66,9 @@ class ReplicaGuardTest extends MigratingCluster {
             assertThat(stopped.err()).contains(late + " on broker 2").endsWith("shelfmark replicas --cure\n");
         }
         assertThat(now().state()).isEqualTo(ClusterState.BRIDGED);
+        assertThat(shell.runConfigured("replicas --cure --bootstrap-server broker:9092")
+                        .terminal())
+                .contains(late.topic(), "--yes");
         assertThat(rollback("--accept-late-replicas", late.toString()).exits(0).err())
                 .contains(REMOVE);
 
