@@ -37,6 +37,7 @@ import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -194,11 +195,13 @@ class BackupBrokerTest {
                 broker.start();
             }
             cluster.brokers().forEach(cluster::awaitUp);
-            Awaitility.await("the emptied brokers to lead")
-                    .atMost(LIMIT)
-                    .untilAsserted(() -> assertThat(
-                                    lost.run(Step.BACKUP, RECORDS).exits(1).output())
-                            .contains("orders-0 (at 0 instead of 200)", "all groups have lost", "--accept-loss"));
+            Awaitility.await("the emptied brokers to lead").atMost(LIMIT).untilAsserted(() -> {
+                // Kafka elects an emptied broker by itself only in some cases.
+                Kafka.answer(
+                        cluster.admin().electLeaders(ElectionType.UNCLEAN, null).partitions(), "an election");
+                assertThat(lost.run(Step.BACKUP, RECORDS).exits(1).output())
+                        .contains("orders-0 (at 0 instead of 200)", "all groups have lost", "--accept-loss");
+            });
             assertThat(file).hasBinaryContent(good);
             lost.loseDisks();
             catalogue.resume();
@@ -207,6 +210,9 @@ class BackupBrokerTest {
         void restoreInSeveralAttempts() throws Exception {
             // As if the topic had outgrown its limit by a few segments.
             Files.writeString(file, Files.readString(file).replace("777000777", "12000"));
+            catalogue.server().dropDatabase(JdbcCatalogue.DATABASE);
+            catalogue.createDatabase(JdbcCatalogue.DATABASE);
+            lost.run(Step.SCHEMA).exits(0);
             lost.repair();
             lost.run(Step.WRITE, "--wait=1s").exits(0);
             lost.copyDirectories();
@@ -293,7 +299,7 @@ class BackupBrokerTest {
             }
         }
 
-        /** Runs the command in the last line, whose arguments need no quotes here. */
+        /** Runs the advised command, whose arguments need no quotes here. */
         private static ShelfmarkCommand.Result follow(ShelfmarkCommand.Result result) {
             List<String> commands = result.output()
                     .lines()
