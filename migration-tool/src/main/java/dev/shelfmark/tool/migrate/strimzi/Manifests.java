@@ -2,17 +2,23 @@ package dev.shelfmark.tool.migrate.strimzi;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Streams;
+import dev.shelfmark.text.TextFiles;
+import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.FileErrors;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
@@ -22,6 +28,14 @@ import org.yaml.snakeyaml.nodes.Tag;
 
 /** A file that the operator is going to give to {@code kubectl apply}, with a {@code Kafka} resource among its documents. */
 public record Manifests(Path path, List<JsonNode> documents) {
+
+    /** Kubernetes itself accepts at most 3 MiB in a request, and 1 MiB in the Secret that brings the file to the Job. */
+    private static final int MOST_BYTES = 3 << 20;
+
+    /** The limits after aliases are expanded. A large resource has a few thousand values. */
+    private static final int MOST_VALUES = 500_000;
+
+    private static final int DEEPEST = 50;
 
     /** Reads dates as text, and takes the last value of a repeated key, as kubectl does. */
     private static final class KubernetesYaml extends SafeConstructor {
@@ -34,9 +48,17 @@ public record Manifests(Path path, List<JsonNode> documents) {
     public static Manifests read(Path path) {
         ObjectMapper json = new ObjectMapper();
         try {
+            List<Object> documents = new ArrayList<>();
+            new Yaml(new KubernetesYaml())
+                    .loadAll(TextFiles.text(path, MOST_BYTES))
+                    .forEach(documents::add);
+            if (count(documents, 0, MOST_VALUES) < 0) {
+                throw CommandException.usage("the aliases in " + path + " refer to themselves, or expand to more than "
+                        + Formats.count(MOST_VALUES) + " values or " + DEEPEST + " levels");
+            }
             return new Manifests(
                     path,
-                    Streams.stream(new Yaml(new KubernetesYaml()).loadAll(Files.readString(path)))
+                    documents.stream()
                             .<JsonNode>map(json::valueToTree)
                             .flatMap(each ->
                                     isOfKind(each, "List") ? each.path("items").valueStream() : Stream.of(each))
@@ -50,6 +72,26 @@ public record Manifests(Path path, List<JsonNode> documents) {
                     : "";
             throw CommandException.usage("the file " + path + " is not valid YAML" + line);
         }
+    }
+
+    /** Subtracts a node's values from an allowance, and stops with a negative result as soon as a limit is exceeded. */
+    private static int count(@Nullable Object node, int depth, int allowance) {
+        if (depth > DEEPEST) {
+            return -1;
+        }
+        Iterable<?> children = List.of();
+        if (node instanceof Map<?, ?> mapping) {
+            children = Iterables.concat(mapping.keySet(), mapping.values());
+        } else if (node instanceof Iterable<?> sequence) {
+            children = sequence;
+        } else if (node instanceof Object[] pair) {
+            children = Arrays.asList(pair);
+        }
+        int left = allowance - 1;
+        for (Iterator<?> next = children.iterator(); left >= 0 && next.hasNext(); ) {
+            left = count(next.next(), depth + 1, left);
+        }
+        return left;
     }
 
     /**

@@ -8,11 +8,13 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.shelfmark.tool.migrate.shared.BrokerInstructions;
 import dev.shelfmark.tool.migrate.shared.Obstacle;
+import dev.shelfmark.tool.support.failure.CommandException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -302,6 +304,35 @@ final class ManifestChangeTest {
                             () -> Manifests.read(Files.writeString(path, other)).apiVersion())
                     .hasMessageContaining("has no Kafka resource");
         }
+    }
+
+    @Test
+    void aliasesAndTheFilesSizeAreBounded() throws IOException {
+        StringBuilder doubling = new StringBuilder("a0: &a0 [x]\n");
+        for (int level = 1; level <= 25; level++) {
+            doubling.append("a" + level + ": &a" + level + " [*a" + (level - 1) + ", *a" + (level - 1) + "]\n");
+        }
+        Map<String, String> refusals = Map.of(
+                "a: &a [*a]",
+                "aliases",
+                "a: &a {b: *a}",
+                "aliases",
+                "a: &a !!pairs [b: *a]",
+                "not valid YAML",
+                doubling.toString(),
+                "500,000 values",
+                "[".repeat(10_000),
+                "not valid YAML",
+                "\n".repeat(4 << 20),
+                "3 MiB");
+        refusals.forEach((text, message) -> assertThatThrownBy(() -> Manifests.read(Files.writeString(path, text)))
+                .isInstanceOf(CommandException.class)
+                .hasMessageContainingAll(path.toString(), message));
+
+        assertThat(Manifests.read(Files.writeString(path, "a: &a {b: 1}\nc: {<<: *a}\nd: *a\ne: &e {<<: *e}"))
+                        .documents())
+                .singleElement()
+                .hasToString("{\"a\":{\"b\":1},\"c\":{\"b\":1},\"d\":{\"b\":1},\"e\":{}}");
     }
 
     @Test
