@@ -31,6 +31,7 @@ final class HelpLayout {
               monitor          Keep checking, and serve the results to Prometheus.
             Set up:
               init             Prepare the store and register a new cluster.
+              check-broker     Test whether a broker is ready to start with the plugin.
               upgrade-schema   Upgrade the database schema to this release.
               state            Show clusters and brokers, or change a cluster's state.
               completion       Print the script for tab completion in Bash.
@@ -85,6 +86,7 @@ final class HelpLayout {
                             "--accept-later-start",
                             "--accept-missing-offsets",
                             "--accept-skipping",
+                            "--broker-runs-as-root",
                             "--brokers-are-gone",
                             "--no-broker-check",
                             "--no-bucket-check",

@@ -5,6 +5,7 @@ import dev.shelfmark.tool.assess.AssessCommand;
 import dev.shelfmark.tool.assess.MetadataTopicCopy;
 import dev.shelfmark.tool.backup.BackupSettingsCommand;
 import dev.shelfmark.tool.check.CheckCommand;
+import dev.shelfmark.tool.checkbroker.CheckBrokerCommand;
 import dev.shelfmark.tool.clean.CleanCommand;
 import dev.shelfmark.tool.dump.DumpCommand;
 import dev.shelfmark.tool.explain.ExplainCommand;
@@ -82,6 +83,7 @@ public final class Shelfmark extends RootCommand {
 
     static final List<Class<?>> COMMANDS = List.of(
             InitCommand.class,
+            CheckBrokerCommand.class,
             UpgradeSchemaCommand.class,
             AssessCommand.class,
             MigrateCommand.class,

@@ -2,6 +2,7 @@ package dev.shelfmark.tool;
 
 import dev.shelfmark.tool.assess.AssessCommand;
 import dev.shelfmark.tool.assess.MetadataTopicCopy;
+import dev.shelfmark.tool.checkbroker.CheckBrokerCommand;
 import dev.shelfmark.tool.migrate.MigrateCommand;
 import dev.shelfmark.tool.rollback.RollbackCommand;
 import dev.shelfmark.tool.setup.InitCommand;
@@ -25,6 +26,7 @@ public final class MigrationCommands implements Commands {
                 RollbackCommand.class,
                 AssessCommand.class,
                 InitCommand.class,
+                CheckBrokerCommand.class,
                 StateCommand.class,
                 UpgradeSchemaCommand.class));
         return commands;

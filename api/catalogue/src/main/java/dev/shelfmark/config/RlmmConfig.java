@@ -97,7 +97,7 @@ public final class RlmmConfig {
     public RlmmConfig(Map<String, ?> given, Iterable<StoreProvider> stores) {
         values = new AbstractConfig(configDef(), given, false);
         provider = provider(values.getString(STORE), stores);
-        rejectUnknownKeys(given.keySet());
+        rejectUnknownKeys(given.keySet(), provider);
         Placeholders.refuseUnresolved(given, BROKER_PREFIX);
         storeValues = provider.configDef().parse(given);
         clusterId = requireBrokerSetting(given, "cluster.id");
@@ -259,12 +259,26 @@ public final class RlmmConfig {
                         : "the stores on the class path are: " + String.join(", ", found));
     }
 
-    private void rejectUnknownKeys(Set<String> given) {
-        Set<String> known = new TreeSet<>(values.values().keySet());
-        known.addAll(provider.configDef().names());
+    /** Whether the plugin accepts a setting, given without the prefix, if it runs with this store. */
+    public static boolean isKnown(String key, StoreProvider store) {
+        return isKnown(key, names(store));
+    }
 
+    private static boolean isKnown(String key, Set<String> names) {
+        return names.contains(key) || FROM_BROKER.contains(key) || key.startsWith(TOPIC_BASED_PREFIX);
+    }
+
+    private static Set<String> names(StoreProvider store) {
+        Set<String> names = new TreeSet<>(configDef().names());
+        names.addAll(store.configDef().names());
+        return names;
+    }
+
+    /** Throws a {@link ConfigException} for the first setting that is not {@linkplain #isKnown known}. */
+    public static void rejectUnknownKeys(Set<String> given, StoreProvider store) {
+        Set<String> known = names(store);
         for (String key : new TreeSet<>(given)) {
-            if (!known.contains(key) && !FROM_BROKER.contains(key) && !key.startsWith(TOPIC_BASED_PREFIX)) {
+            if (!isKnown(key, known)) {
                 throw new ConfigException("Unknown setting " + BROKER_PREFIX + key + ": "
                         + NearestName.of(key, known)
                                 .map(nearest -> "the closest known setting is " + BROKER_PREFIX + nearest)

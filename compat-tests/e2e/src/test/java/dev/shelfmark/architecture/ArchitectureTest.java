@@ -301,6 +301,7 @@ final class ArchitectureTest {
         "restore, backup",
         "setup, check migrate.shared migrate.strimzi",
         "migrate, check setup",
+        "checkbroker, migrate.brokerfile migrate.run migrate.shared",
         "rollback, check migrate",
         "assess, check report migrate"
     })
@@ -331,6 +332,7 @@ final class ArchitectureTest {
         assertThat(writers)
                 .filteredOn(method -> resideInAnyPackage(
                                 "dev.shelfmark.tool.check..",
+                                "dev.shelfmark.tool.checkbroker..",
                                 "dev.shelfmark.tool.monitor..",
                                 "dev.shelfmark.tool.explain..",
                                 "dev.shelfmark.tool.inspect..",

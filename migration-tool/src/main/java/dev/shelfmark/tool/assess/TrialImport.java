@@ -363,7 +363,7 @@ public final class TrialImport implements AutoCloseable {
                 MissingOffsets.describe(gaps),
                 ifOnDisk + "Keep any objects of these offsets, and do not restart brokers. The import that begins a"
                         + " migration says where the records are, and how to save them"
-                        + " (docs/guides/migration.md#records-are-missing)");
+                        + " (docs/guides/blocked-migration.md#records-are-missing)");
     }
 
     @Override

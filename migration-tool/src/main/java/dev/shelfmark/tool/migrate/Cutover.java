@@ -35,7 +35,7 @@ final class Cutover implements Switchover.Work {
     private static final Duration RENEWAL = Duration.ofSeconds(10);
     private static final String START_AGAIN =
             "The topic is still the source of truth, so you can import it into an empty catalogue"
-                    + " (docs/guides/migration.md#start-again)";
+                    + " (docs/guides/blocked-migration.md#start-again)";
 
     private final Migration run;
     private final SkippedEvents skipped;

@@ -7,6 +7,7 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.check.BucketComparison;
 import dev.shelfmark.tool.migrate.brokerfile.BrokerFile;
 import dev.shelfmark.tool.migrate.brokerfile.BrokerFileCheck;
+import dev.shelfmark.tool.migrate.brokerfile.LeftoverSettings;
 import dev.shelfmark.tool.migrate.brokerfile.TrustedFiles;
 import dev.shelfmark.tool.migrate.importer.SkippedEvents;
 import dev.shelfmark.tool.migrate.preflight.HiddenTopics;
@@ -75,18 +76,19 @@ public final class MigrateCommand extends ToolCommand {
     @Mixin
     private final RoleOptions roles = new RoleOptions();
 
-    @Option(names = "--import-only", description = "Import and verify, but do not cut over or write anything to Kafka.")
+    @Option(
+            names = "--import-only",
+            description = "Import and verify, but do not cut over or write anything to the metadata topic.")
     private boolean importOnly;
 
     @Option(
             names = "--broker-config",
             paramLabel = "FILE",
             arity = "1..*",
-            description = "The new server.properties of one or more brokers, so that their settings, class paths"
-                    + " and database logins can be tested before any restart. On a broker's machine, the"
-                    + " command also tests whether Kafka's user can read the files that the settings refer to."
-                    + " If anybody but root and you can change a file, its login is not tested, and you get a"
-                    + " command that tests it as Kafka's user.")
+            description =
+                    "The new server.properties of one or more brokers, so that their settings are tested and compared with"
+                            + " the running cluster before any restart. The command opens nothing that such a file names, and"
+                            + " prints the 'check-broker' command that tests the rest as Kafka's user.")
     private List<Path> brokerConfigs = new ArrayList<>();
 
     @Option(
@@ -152,12 +154,10 @@ public final class MigrateCommand extends ToolCommand {
 
     /** A broker's file that describes the bucket decides where the operator's credentials for the bucket are sent. */
     private void requireTrusted(Path brokersFile) {
-        String distrust =
-                BrokerFile.read(brokersFile, TrustedFiles.of(context())).distrust();
-        if (distrust != null) {
+        TrustedFiles.of(context()).objectionToBrokersFile(brokersFile).ifPresent(distrust -> {
             throw CommandException.usage("the bucket's settings in " + brokersFile + " were not used, because "
                     + distrust + ". Set 'bucket' to the bucket's address instead (docs/reference/bucket.md)");
-        }
+        });
     }
 
     private List<BrokerFile> readBrokerFiles(Migration run) {
@@ -166,7 +166,7 @@ public final class MigrateCommand extends ToolCommand {
 
     private BrokerFile readBrokerFile(Migration run, Path path) {
         if (options.strimzi == null) {
-            return BrokerFile.read(path, TrustedFiles.of(context()));
+            return BrokerFile.read(path);
         }
         Manifests file = Manifests.read(path);
         return BrokerFile.ofResource(
@@ -191,7 +191,19 @@ public final class MigrateCommand extends ToolCommand {
         }
         // With --create-roles, the broker's role may not exist yet, so only the real run can test its login.
         brokerFiles.forEach(file -> found.addAll(BrokerFileCheck.check(run, file, storeAnswers && !roles.given())));
+        if (found.stream().noneMatch(each -> each.kind() == Obstacle.Kind.WRONG_STATE)) {
+            leftoverSettings(run, brokerFiles).ifPresent(found::add);
+        }
         return found;
+    }
+
+    /** An import alone leads to no restart, and comes before the operator edits the brokers' files. */
+    private Optional<Obstacle> leftoverSettings(Migration run, List<BrokerFile> files) {
+        return context().providers().stream()
+                .filter(store -> store.name().equals(target().storeName()))
+                .findFirst()
+                .flatMap(store -> LeftoverSettings.find(run, store, files))
+                .map(leftover -> importOnly ? leftover.asWarning() : leftover);
     }
 
     /**
@@ -211,6 +223,12 @@ public final class MigrateCommand extends ToolCommand {
             throw CommandException.refused("do not restart any broker with " + Obstacles.some(unusable)
                     + ". Correct the errors above, and run the command again");
         }
+        leftoverSettings(run, files).ifPresent(leftover -> {
+            if (leftover.blocks()) {
+                throw leftover.toFailure(leftover.text());
+            }
+            progress().warning(leftover.text());
+        });
     }
 
     /**
@@ -245,10 +263,11 @@ public final class MigrateCommand extends ToolCommand {
         Switchover switchover = new Switchover(run, Switchover.Route.TO_THE_CATALOGUE);
         switch (state) {
             case IMPORTING -> {
+                work.prepare();
                 // Restarting the brokers takes a long time, so if we had to wait, we import and verify again.
-                do {
+                while (switchover.awaitBrokers()) {
                     work.prepare();
-                } while (switchover.awaitBrokers());
+                }
                 if (!switchover.moveWhenAllowed(work)) {
                     return;
                 }

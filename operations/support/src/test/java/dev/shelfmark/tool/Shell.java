@@ -78,6 +78,9 @@ public final class Shell {
     public MemoryBrokers brokers = new MemoryBrokers(CLUSTER, 3);
     public volatile boolean stopped;
 
+    /** The operating system's user who runs the commands. */
+    public String user = "ada";
+
     /** The addresses and logins with which commands have connected to brokers. */
     public final List<KafkaConnection> connections = new CopyOnWriteArrayList<>();
 
@@ -285,7 +288,7 @@ public final class Shell {
                 },
                 ((InstantSource) () -> now).withZone(ZoneOffset.UTC),
                 environment,
-                "ada",
+                user,
                 onTerminal,
                 () -> stopped,
                 Optional.ofNullable(typed).map(keys -> new Keyboard(new StringReader(keys))));

@@ -51,7 +51,7 @@ final class UnimportedData {
     private String neverImported(String evidence) {
         return "cluster " + broker.clusterId() + " was registered as new and never imported, but " + evidence
                 + "; if this is the right database, run 'shelfmark migrate'. If that refuses, set the cluster to"
-                + " recovering and recover it: docs/guides/migration.md#metadata-is-missing";
+                + " recovering and recover it: docs/guides/blocked-migration.md#metadata-is-missing";
     }
 
     /** Even if the broker has lost its checkpoint, its registration still shows that it has used the catalogue. */

@@ -16,9 +16,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides whether {@code migrate} may act on a file, in the manner of sshd's {@code StrictModes}: nobody but root and
- * the operator may be able to change the file, or any directory on the way to it. The command often runs as root, and
- * a broker's file can tell it to read any file and to send the contents to any address.
+ * Decides whether {@code migrate} may take the bucket's settings from a broker's file, in the manner of sshd's {@code
+ * StrictModes}: nobody but root and the operator may be able to change the file, or any directory on the way to it. The
+ * command may run as root, and such a file can tell it to read any file and to send credentials to any address.
  *
  * <p>Ask before you read a file. If there is no objection, nobody else can swap the file afterwards.
  *
@@ -40,19 +40,19 @@ public record TrustedFiles(Set<String> users) {
         return new TrustedFiles(Set.copyOf(List.of("root", System.getProperty("user.name", "root"), caller)));
     }
 
+    /** Says who else can change a broker's file, or a file in one of its placeholders. */
+    public Optional<String> objectionToBrokersFile(Path file) {
+        return objectionTo(file)
+                .or(() -> BrokerFile.read(file)
+                        .filesInPlaceholders()
+                        .flatMap(named -> objectionTo(named).stream())
+                        .findFirst());
+    }
+
     /** Says who else can change a file or the way to it, or can create the file if it is missing. */
     Optional<String> objectionTo(Path file) {
-        return objection(file, true);
-    }
-
-    /** Says who else can make a path lead to another file. Whoever owns the file itself may change its contents. */
-    Optional<String> objectionToTheWayTo(Path file) {
-        return objection(file, false);
-    }
-
-    private Optional<String> objection(Path file, boolean includesContents) {
         try {
-            return follow(file.toAbsolutePath(), includesContents);
+            return follow(file.toAbsolutePath());
         } catch (NoSuchFileException e) {
             // A link in /proc can lead to a pipe or a deleted file, although the name that it shows does not exist.
             return Files.exists(file) ? Optional.of(file + " is not an ordinary file") : Optional.empty();
@@ -62,7 +62,7 @@ public record TrustedFiles(Set<String> users) {
     }
 
     /** Takes one name at a time, as the kernel does, so that the directories of a link and of its target both count. */
-    private Optional<String> follow(Path path, boolean includesContents) throws IOException {
+    private Optional<String> follow(Path path) throws IOException {
         Deque<Path> names = new ArrayDeque<>();
         path.forEach(names::add);
         Path reached = Objects.requireNonNull(path.getRoot());
@@ -88,8 +88,7 @@ public record TrustedFiles(Set<String> users) {
                 reached = Objects.requireNonNullElse(target.getRoot(), reached);
             }
         }
-        boolean isExempt = !includesContents && Files.isRegularFile(reached, LinkOption.NOFOLLOW_LINKS);
-        return isExempt ? Optional.empty() : whoElseChanges(reached, false);
+        return whoElseChanges(reached, false);
     }
 
     private Optional<String> whoElseChanges(Path path, boolean onlyOwnerCounts) throws IOException {

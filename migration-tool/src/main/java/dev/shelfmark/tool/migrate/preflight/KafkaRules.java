@@ -144,7 +144,7 @@ public final class KafkaRules {
         if (!leaderless.isEmpty()) {
             String otherwise = goal == Goal.IMPORT || goal == Goal.CUTOVER
                     ? "follow " + Migration.RECOVERY_GUIDE
-                    : "replace the topic (docs/guides/migration.md#replace-the-topic)";
+                    : "replace the topic (docs/guides/blocked-migration.md#replace-the-topic)";
             return List.of(Obstacle.error(
                     Kind.TOPIC_WITHOUT_LEADER,
                     "there is no leader for " + Obstacles.some(leaderless),

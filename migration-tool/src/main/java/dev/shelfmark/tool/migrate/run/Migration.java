@@ -28,7 +28,7 @@ import org.apache.kafka.common.TopicIdPartition;
  */
 public final class Migration {
     /** Where the guide explains how to build the catalogue from the bucket instead of the metadata topic. */
-    public static final String RECOVERY_GUIDE = "docs/guides/migration.md#metadata-is-missing";
+    public static final String RECOVERY_GUIDE = "docs/guides/blocked-migration.md#metadata-is-missing";
 
     /** The pause between two polls. */
     public static final Duration POLL = Duration.ofMillis(200);

@@ -3,9 +3,12 @@ package dev.shelfmark.tool.migrate.shared;
 import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.tool.support.cli.StoreHandle;
+import dev.shelfmark.tool.support.console.Shell;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.io.PrintWriter;
 import java.util.Set;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
 
 /** Prints the settings and privileges that brokers need in order to use a catalogue. */
 public final class BrokerInstructions {
@@ -21,7 +24,21 @@ public final class BrokerInstructions {
     /** The broker setting that enables tiered storage. */
     public static final String TIERING = "remote.log.storage.system.enable";
 
+    /** Stands for a broker's file whose path is unknown. */
+    public static final String USUAL_FILE = "/etc/kafka/server.properties";
+
     private BrokerInstructions() {}
+
+    /** Returns the command that tests a broker. The user is always {@code kafka}, as in the guides. */
+    public static String check(String file) {
+        return "sudo -u kafka shelfmark check-broker " + Shell.quote(file);
+    }
+
+    /** Whether the settings of a running broker name the plugin. */
+    public static boolean runsPlugin(Config settings) {
+        ConfigEntry manager = settings.get(CLASS_NAME);
+        return manager != null && isPlugin(String.valueOf(manager.value()));
+    }
 
     /** Whether a value of {@link #CLASS_NAME} names the plugin. */
     public static boolean isPlugin(String className) {
@@ -36,8 +53,7 @@ public final class BrokerInstructions {
     public static boolean areFollowedBy(Brokers kafka) {
         Set<Integer> brokers = kafka.registeredBrokers().keySet();
         long withPlugin = kafka.brokerSettings(brokers).values().stream()
-                .map(settings -> settings.get(CLASS_NAME))
-                .filter(manager -> manager != null && isPlugin(String.valueOf(manager.value())))
+                .filter(BrokerInstructions::runsPlugin)
                 .count();
         return withPlugin > 0 && withPlugin == brokers.size();
     }
@@ -62,6 +78,8 @@ public final class BrokerInstructions {
                 .brokerSettings()
                 .forEach((key, value) ->
                         out.println(RlmmConfig.BROKER_PREFIX + key + "=" + value.replace("\\", "\\\\")));
+        out.println("# Then test each broker on its machine, before you restart it:");
+        out.println("#   " + check(USUAL_FILE));
         out.flush();
     }
 }

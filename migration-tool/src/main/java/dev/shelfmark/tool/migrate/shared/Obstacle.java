@@ -48,6 +48,7 @@ public record Obstacle(Kind kind, Severity severity, String problem, String cure
         MANAGER_CANNOT_START,
         BROKER_SETTING,
         BROKER_LOGIN,
+        BROKER_BUCKET,
         ROLL_INCOMPLETE,
         NOT_TRIED,
         STORE_UNUSABLE,

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>Apart from Shelfmark's lines, the file equals what is running.
  *   <li>Every node can start, and every broker has the files that the plugin's settings name.
- *   <li>Those files come from the same volumes as in the import's pod, where {@code BrokerFileCheck} tests them.
+ *   <li>Those files come from the same volumes as in the import's pod, where {@code ResourceCheck} tests them.
  * </ul>
  */
 public final class ManifestChange {

@@ -152,8 +152,8 @@ final class RollingRestart {
         return new Status(
                 Condition.TROUBLE,
                 "broker " + id + " is running the plugin but has not reached the catalogue, so it cannot serve tiered"
-                        + " data. Unless it is still starting, look for the reason in its log, or test its file"
-                        + " with 'shelfmark migrate --dry-run --broker-config FILE'");
+                        + " data. Unless it is still starting, look for the reason in its log, or test it"
+                        + " on its machine with 'shelfmark check-broker'");
     }
 
     private static Status acceptedStatus(int id, @Nullable BrokerHeartbeat beat) {

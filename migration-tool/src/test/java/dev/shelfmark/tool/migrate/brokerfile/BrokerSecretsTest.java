@@ -23,12 +23,11 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Whoever can change a broker's file gets none of the operator's secrets from {@code migrate}. The file names a listener
- * as its database. Only root could give a file to another user, so these tests let the file's group change it instead.
+ * Whoever can change a broker's file gets none of the operator's secrets from {@code migrate}, which opens nothing that
+ * the file names. The file names a listener as its database.
  */
 final class BrokerSecretsTest {
 
@@ -51,7 +50,7 @@ final class BrokerSecretsTest {
         directory = temporary.toRealPath();
         secret = chmod(Files.writeString(directory.resolve("secret"), SECRET), "600");
         file = chmod(Files.createFile(directory.resolve("broker.properties")), "644");
-        Files.writeString(directory.resolve("meta.properties"), "node.id=1");
+        Files.writeString(directory.resolve("meta.properties"), "cluster.id=" + Shell.CLUSTER);
         shell = new Shell(directory);
         ServiceLoader.load(StoreProvider.class).forEach(shell.providers::add);
         shell.brokers.createMetadataTopic(3, (short) 1);
@@ -75,167 +74,59 @@ final class BrokerSecretsTest {
         return shell.runConfigured("migrate --bootstrap-server b:1 --broker-config " + file + " " + options);
     }
 
-    private void assertNotTested(String reason) throws IOException {
-        Result result = migrate("--dry-run");
+    private void assertNothingIsSent() throws IOException {
+        for (String options : List.of("--dry-run", "--import-only --skipped-events " + directory.resolve("skipped"))) {
+            Result result = migrate(options);
 
-        assertThat(listener.received).isEmpty();
-        assertThat(result.exit()).as(result.terminal()).isZero();
-        assertThat(result.out())
-                .containsIgnoringWhitespaces("not tested, because " + reason)
-                .contains(" sudo -u kafka shelfmark state --config " + file + "\n");
-        assertThat(result.err()).contains("Not everything could be tested");
-        assertThat(result.terminal()).doesNotContain(SECRET);
+            assertThat(listener.received).isEmpty();
+            assertThat(result.exits(0).terminal())
+                    .contains(" sudo -u kafka shelfmark check-broker " + file + "\n")
+                    .doesNotContain(SECRET);
+        }
     }
 
-    private void assertNotTestedOnceOthersCanChange(Path path) throws IOException {
-        chmod(path, Files.isDirectory(path) ? "775" : "664");
-        assertNotTested("users other than its owner can change " + path);
-    }
-
+    /** The command that runs as Kafka's user shows that the listener would have noticed. */
     @Test
-    void aFileOfTheOperatorIsTestedWhoeverWritesThePassword() throws IOException {
-        broker.put(PASSWORD_FILE, chmod(secret, "666").toString());
-        broker.put(USER, "${file:" + chmod(Files.writeString(directory.resolve("user"), "name=bob"), "644") + ":name}");
-
-        migrate("--dry-run").exits(1);
-
-        assertThat(String.join("", listener.received)).contains("bob", SECRET);
-    }
-
-    @Test
-    void aPasswordFileIsNotSent() throws IOException {
+    void aPasswordFileIsSentOnlyByTheCommandForKafkasUser() throws IOException {
         broker.put(PASSWORD_FILE, secret.toString());
+        assertNothingIsSent();
 
-        assertNotTestedOnceOthersCanChange(file);
-    }
-
-    @Test
-    void theMigrationItselfSendsNothingEitherAndCarriesOn() throws IOException {
-        broker.put(PASSWORD_FILE, secret.toString());
-        chmod(file, "664");
-
-        Result result = migrate("--import-only --skipped-events " + directory.resolve("skipped"));
-
-        assertThat(listener.received).isEmpty();
-        assertThat(result.exits(0).err()).contains(" sudo -u kafka shelfmark state --config " + file + "\n");
-    }
-
-    @Test
-    void aFileInTheOperatorsWorkingDirectoryIsNotSent() throws IOException {
-        broker.put(
-                PASSWORD_FILE, Path.of("").toAbsolutePath().relativize(secret).toString());
-
-        assertNotTested("jdbc.password.file is relative");
-        assertNotTestedOnceOthersCanChange(file);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"${dir:DIRECTORY:secret}", "${env:PATH}"})
-    void aPlaceholderIsNotSentAsTheUsersName(String placeholder) throws IOException {
-        broker.putAll(Map.of(USER, placeholder.replace("DIRECTORY", directory.toString()), PASSWORD, "any"));
-
-        assertNotTestedOnceOthersCanChange(file);
-    }
-
-    @Test
-    void aPlaceholderInKafkasOwnSettingsIsNotResolved() throws IOException {
-        broker.put(BrokerInstructions.CLASS_NAME, "${dir:" + directory + ":secret}");
-
-        assertNotTestedOnceOthersCanChange(file);
+        shell.run("check-broker " + file).exits(1);
+        assertThat(String.join("", listener.received)).contains(SECRET);
     }
 
     /** Without a password, the driver would look into the {@code .pgpass} of whoever runs the command. */
     @Test
     void aLoginWithoutAPasswordIsNotTried() throws IOException {
-        assertNotTested("the file names no password");
-        assertNotTestedOnceOthersCanChange(file);
-    }
-
-    @Test
-    void theOperatorsCredentialsForAwsAreNotUsed() throws IOException {
-        broker.keySet().removeIf(key -> key.startsWith("rlmm.config.jdbc."));
-        broker.put("rlmm.config.store", "dynamodb");
-        broker.put("rlmm.config.dynamodb.region", "eu-central-1");
-        broker.put("rlmm.config.dynamodb.endpoint", listener.url().replaceAll("jdbc:postgresql(.*)/kafka.*", "http$1"));
-
-        assertNotTested("the file names no password or key");
-        assertNotTestedOnceOthersCanChange(file);
+        assertNothingIsSent();
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"${file:DIRECTORY/url:url}", "${dir:DIRECTORY:url}"})
-    void aFileThatAPlaceholderNamesCountsLikeTheBrokersFile(String placeholder) throws IOException {
-        String prefix = placeholder.startsWith("${file") ? "url=" : "";
-        Path url = Files.writeString(directory.resolve("url"), prefix + listener.url());
-        broker.put(URL, placeholder.replace("DIRECTORY", directory.toString()));
-        broker.put(PASSWORD_FILE, secret.toString());
+    @ValueSource(
+            strings = {
+                USER,
+                BrokerInstructions.CLASS_NAME,
+                BrokerInstructions.CLASS_PATH,
+                "rlmm.config.store",
+                "rlmm.config.write.threads",
+                "log.dirs"
+            })
+    void noProviderIsStarted(String key) throws IOException {
+        broker.put("config.providers.file.class", WatchedProvider.class.getName());
+        broker.put("config.providers.file.param.test", directory.toString());
+        broker.put(key, "${file:" + Files.writeString(secret, "key=" + SECRET) + ":key}");
 
-        assertNotTestedOnceOthersCanChange(url);
+        assertNothingIsSent();
+        assertThat(WatchedProvider.STARTED).doesNotContain(directory.toString());
     }
 
+    /** Java 17 would download whatever the index of a jar names. If this one were opened, it would be an error. */
     @Test
-    void aLinkThatOthersCouldHavePlantedAsThePasswordIsNotFollowed() throws IOException {
-        Path kafkas = Files.createDirectory(directory.resolve("kafka"));
-        broker.put(
-                PASSWORD_FILE,
-                Files.createSymbolicLink(kafkas.resolve("password"), secret).toString());
-
-        assertNotTestedOnceOthersCanChange(kafkas);
-    }
-
-    @Test
-    void aCertificateThatOthersCanChangeIsNotReliedOn() throws IOException {
-        Path certificate = Files.createFile(directory.resolve("ca.pem"));
-        broker.putAll(Map.of(URL, listener.url() + "&sslrootcert=" + certificate, PASSWORD_FILE, secret.toString()));
-
-        assertNotTestedOnceOthersCanChange(certificate);
-    }
-
-    /** Java 17 would download whatever the index of such a jar names. If it were opened, the plugin would be missing. */
-    @Test
-    void aJarThatOthersCanChangeIsNotOpened() throws IOException {
-        Path jar = chmod(Files.createFile(directory.resolve("plugin.jar")), "664");
+    void aJarIsNotOpened() throws IOException {
+        Files.createFile(directory.resolve("plugin.jar"));
         broker.put(BrokerInstructions.CLASS_PATH, directory + "/*");
 
-        assertThat(migrate("--dry-run").exits(0).out())
-                .containsIgnoringWhitespaces(
-                        "class path was not tested, because users other than its owner can change " + jar);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"${file:RELATIVE/secret:password}", "${dir:RELATIVE:secret}"})
-    void aPlaceholderIsNotResolvedInTheOperatorsWorkingDirectory(String placeholder) throws IOException {
-        Path relative = Path.of("").toAbsolutePath().relativize(directory);
-        broker.put(PASSWORD, placeholder.replace("RELATIVE", relative.toString()));
-
-        // The command gives another reason first if others can change the checkout in which this test runs.
-        assertNotTested("");
-        BrokerFile trusted = new BrokerFile(file, broker, null, null);
-        assertThat(trusted.whyUnknown(broker.values()))
-                .contains("the path in a placeholder is relative to the broker's working directory");
-    }
-
-    /** Kafka trims the names of providers, which also removes control characters. */
-    @Test
-    void aProviderWithAControlCharacterInItsDeclarationIsNoWayAround() throws IOException {
-        broker.put("config.providers", "env,\u0001dir");
-        broker.putAll(Map.of(USER, "${dir:" + directory + ":secret}", PASSWORD, "any"));
-
-        assertNotTestedOnceOthersCanChange(file);
-        assertThat(new BrokerFile(file, broker, null, "anybody can change it").whyUnknown(broker.values()))
-                .contains("anybody can change it");
-    }
-
-    /** The checks ask for no such value. This is what protects the secrets if a check overlooks a placeholder. */
-    @Test
-    void aDistrustedFileResolvesNoPlaceholderEvenIfAskedTo() {
-        String placeholder = "${dir:" + directory + ":secret}";
-        broker.put(USER, placeholder);
-        BrokerFile distrusted = new BrokerFile(file, broker, null, "anybody can change it");
-
-        assertThat(new BrokerFile(file, broker, null, null).get(USER)).isEqualTo(SECRET);
-        assertThat(distrusted.get(USER)).isEqualTo(placeholder);
-        assertThat(distrusted.forPlugin(Shell.CLUSTER)).containsEntry("jdbc.user", placeholder);
+        assertNothingIsSent();
     }
 
     /** Records each start, so that a test can see whether a file's provider has run. */
@@ -254,7 +145,6 @@ final class BrokerSecretsTest {
         broker.put("rlmm.config.config.providers", "own");
         broker.put("rlmm.config.config.providers.own.class", WatchedProvider.class.getName());
         broker.put("rlmm.config.config.providers.own.param.test", directory.toString());
-        chmod(file, "664");
 
         migrate("--dry-run").exits(1);
 
@@ -262,30 +152,10 @@ final class BrokerSecretsTest {
     }
 
     @Test
-    void aTypoIsStillFoundInAFileThatOthersCanChange() throws IOException {
-        broker.put("rlmm.config.jdbc.usr", "x");
-        chmod(file, "664");
+    void aTypoIsStillFoundBesideAPlaceholder() throws IOException {
+        broker.putAll(Map.of("rlmm.config.jdbc.usr", "x", PASSWORD, "${env:ONLY_IN_THE_SERVICE}"));
 
         assertThat(migrate("--dry-run").exits(1).out()).containsIgnoringWhitespaces("known setting is " + USER);
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "password,      ${env:ONLY_IN_THE_SERVICE},     this command cannot see the variable ONLY_IN_THE_SERVICE",
-        "password,      ${dir:/run/credentials/kafka:db}, only the broker's service has /run/credentials/kafka",
-        "password.file, /run/credentials/kafka/db,      only the broker's service has /run/credentials/kafka/db",
-    })
-    void whatOnlyTheServiceHasIsNoMistake(String key, String value, String reason) throws IOException {
-        broker.put("rlmm.config.jdbc." + key, value);
-
-        assertNotTested(reason);
-    }
-
-    @Test
-    void theCertificateInTheOperatorsHomeProvesNothing() throws IOException {
-        broker.putAll(Map.of(URL, listener.url().replace("sslmode=disable", "sslmode=verify-full"), PASSWORD, "any"));
-
-        assertNotTested("the URL has no sslrootcert");
     }
 
     @Test

@@ -70,13 +70,19 @@ public final class TrustedFilesTest {
         String objection = "users other than its owner can change " + top.resolve(culprit);
 
         assertThat(trusted.objectionTo(top.resolve(path))).contains(objection);
-        assertThat(trusted.objectionToTheWayTo(top.resolve(path))).contains(objection);
     }
 
-    @Test
-    void theWayToAFileIsSafeWhoeverWritesTheFile() {
-        assertThat(trusted.objectionTo(top.resolve("closed/shared"))).isPresent();
-        assertThat(trusted.objectionToTheWayTo(top.resolve("closed/shared"))).isEmpty();
+    @ParameterizedTest
+    @CsvSource({"${file:TOP/closed/NAME:key}", "${dir:TOP/closed:NAME}"})
+    void aFileInAPlaceholderCountsLikeTheBrokersFile(String placeholder) throws IOException {
+        Path broker = top.resolve("closed/file");
+        // Kafka trims the names of providers, which also removes control characters.
+        String text = "config.providers=file,\u0001dir\nrsm.config.url=" + placeholder.replace("TOP", top.toString());
+
+        assertThat(trusted.objectionToBrokersFile(Files.writeString(broker, text.replace("NAME", "file"))))
+                .isEmpty();
+        assertThat(trusted.objectionToBrokersFile(Files.writeString(broker, text.replace("NAME", "shared"))))
+                .contains("users other than its owner can change " + top.resolve("closed/shared"));
     }
 
     @Test

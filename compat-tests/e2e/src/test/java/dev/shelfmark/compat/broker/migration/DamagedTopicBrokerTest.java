@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * A cluster of the oldest Kafka loses a broker, and with it a partition of its metadata topic. It follows "Metadata is
- * missing" and "Replace the topic" of docs/guides/migration.md.
+ * missing" and "Replace the topic" of docs/guides/blocked-migration.md.
  */
 @Tag("long-commands")
 @Timeout(900)

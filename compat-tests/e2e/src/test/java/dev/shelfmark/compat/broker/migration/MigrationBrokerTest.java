@@ -55,7 +55,8 @@ public @Order(1) // It takes longest, and would otherwise run on its own at the 
     void theReadmeShowsTheStepsThatAreRunHere() {
         assertThat(README.commandAfter("### Migrate")).isEqualTo(GUIDE.commandAfter("## 3. "));
         assertThat(README.fileAfter("### Configure")).isEqualTo(GUIDE.fileAfter("## 4. "));
-        assertThat(README.commandAfter("--import-only")).isEqualTo(GUIDE.commandAfter("## 5. "));
+        assertThat(README.commandAfter("--import-only")).isEqualTo(GUIDE.commandAfter("## 4. "));
+        assertThat(README.commandAfter("### Cut over")).isEqualTo(GUIDE.commandAfter("## 5. "));
     }
 
     @Test
@@ -192,9 +193,13 @@ public @Order(1) // It takes longest, and would otherwise run on its own at the 
         private void migrateWithOneRestart() {
             Path file = shelfmark.directory().resolve("server.properties");
             FileTrees.writeProperties(file, topic.cluster().broker(1).propertiesWith(edited));
-            ShelfmarkCommand.Run migration = start(GUIDE.commandAfter("## 5. ").stream()
-                    .map(argument -> argument.replace("/etc/kafka/server.properties", file.toString()))
-                    .toList());
+            List<String> check = new ArrayList<>(withFile(GUIDE.commandAfter("## 4. "), file));
+            // The test's own user runs the brokers, and is root in some containers.
+            check.add("--broker-runs-as-root");
+            assertThat(shelfmark.run(check.toArray(String[]::new)).exits(0).output())
+                    .contains("can read a segment of history-0", "broker 1 is ready: no obstacles, 0 warnings");
+
+            ShelfmarkCommand.Run migration = start(withFile(GUIDE.commandAfter("## 5. "), file));
             try {
                 migration.awaitOutput("not yet restarted: 1");
                 replicas.forEach(broker -> restart(broker, edited));
@@ -209,6 +214,12 @@ public @Order(1) // It takes longest, and would otherwise run on its own at the 
             assertThat(brokers)
                     .contains("catalogue", "ready")
                     .doesNotContain(BrokerHeartbeat.Mode.BRIDGE.name().toLowerCase(Locale.ROOT));
+        }
+
+        private static List<String> withFile(List<String> command, Path file) {
+            return command.stream()
+                    .map(argument -> argument.replace("/etc/kafka/server.properties", file.toString()))
+                    .toList();
         }
 
         /** A frozen broker holds the long lease, so the rollback must wait until it is back. */

@@ -18,7 +18,7 @@ enum MigrationPage {
     GUIDE("docs/guides/migration.md"),
     ROLLBACK("docs/guides/rollback.md");
 
-    private static final Pattern COMMAND = Pattern.compile("(?m)^(?:\\w+=\\S+ |sudo )?shelfmark (.*)$");
+    private static final Pattern COMMAND = Pattern.compile("(?m)^(?:\\w+=\\S+ |sudo (?:-u kafka )?)?shelfmark (.*)$");
     private static final Pattern FILE = Pattern.compile("(?s)```properties\n(.*?)```");
 
     private final String path;

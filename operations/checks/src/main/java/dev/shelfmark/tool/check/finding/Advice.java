@@ -47,7 +47,7 @@ public enum Advice {
             case OUTDATED_ROWS ->
                 "Keep the objects, because they may be the only copy of their records. Kafka's own"
                         + " manager cannot add the segments again, but a migration to Shelfmark can"
-                        + " (docs/guides/migration.md#metadata-is-missing).";
+                        + " (docs/guides/blocked-migration.md#metadata-is-missing).";
             case MISSING_OBJECT ->
                 "Check the bucket and the prefix, and restore the objects if you can. Otherwise"
                         + " move each consumer group past the segment once it has read up to it." + LIST;

@@ -135,7 +135,7 @@ public record MarkerStatus(Kind kind, String text) {
         }
         if (!described.hasLeaders()) {
             return unreadable("a partition of " + MetadataTopic.NAME
-                    + " has no leader (docs/guides/migration.md#replace-the-topic)");
+                    + " has no leader (docs/guides/blocked-migration.md#replace-the-topic)");
         }
         MetadataTopic topic = brokers.metadataTopic().orElse(null);
         if (topic == null) {

@@ -1,0 +1,88 @@
+package dev.shelfmark.tool.checkbroker;
+
+import dev.shelfmark.config.RlmmConfig;
+import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.migrate.brokerfile.BrokerFile;
+import dev.shelfmark.tool.migrate.brokerfile.ClassPathCheck;
+import dev.shelfmark.tool.migrate.brokerfile.KafkasManagerCheck;
+import dev.shelfmark.tool.migrate.brokerfile.LoginCheck;
+import dev.shelfmark.tool.migrate.brokerfile.SettingsCheck;
+import dev.shelfmark.tool.migrate.run.StateChanges;
+import dev.shelfmark.tool.migrate.shared.Obstacle;
+import dev.shelfmark.tool.support.cli.BrokerOptions;
+import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.console.Messages;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the tests of a broker in order, and leaves out those that depend on one that has failed. */
+record Readiness(BrokerFile file, BrokerOptions brokers, ToolContext context, Messages messages) {
+
+    List<Obstacle> check() {
+        Optional<Obstacle> fundamental =
+                SettingsCheck.byteOrderMark(file).or(() -> Directories.wrongUser(file, context.user()));
+        if (fundamental.isPresent()) {
+            return List.of(fundamental.get());
+        }
+        Optional<String> formatted = Directories.clusterId(file);
+        try (Brokers kafka = brokers.connect(context, formatted.orElse(null))) {
+            String clusterId = formatted
+                    .or(() -> Optional.ofNullable(kafka).map(Brokers::clusterId))
+                    .orElseThrow(() -> CommandException.usage("the cluster's id is unknown, because no log directory"
+                            + " of " + file + " has a meta.properties. Format them, or add --bootstrap-server"));
+            SettingsCheck.Result settings = SettingsCheck.check(file, context.providers(), clusterId);
+            List<Obstacle> found = new ArrayList<>(settings.obstacles());
+            settings.config()
+                    .flatMap(config -> Directories.unwritableState(file, config))
+                    .ifPresent(found::add);
+            if (found.isEmpty()) {
+                messages.line("checked: the settings, as the user " + context.user());
+            }
+            settings.config().ifPresent(config -> {
+                classPath(config).ifPresent(found::add);
+                found.addAll(LoginCheck.check(file, config, store -> catalogue(store, clusterId, kafka)));
+            });
+            return found;
+        }
+    }
+
+    private Optional<Obstacle> classPath(RlmmConfig config) {
+        Optional<Obstacle> found = ClassPathCheck.contents(
+                file, config.provider(), context.environment().getOrDefault("CLASSPATH", ""));
+        if (found.isEmpty()) {
+            messages.line("checked: the class path has the plugin for the store "
+                    + config.provider().name());
+        }
+        return found;
+    }
+
+    private List<Obstacle> catalogue(CatalogueStore store, String clusterId, @Nullable Brokers kafka) {
+        store.connectionWarning().ifPresent(messages::warning);
+        store.verify();
+        ClusterRecord cluster = store.cluster(clusterId).orElse(null);
+        if (cluster == null) {
+            return List.of(LoginCheck.failure(
+                    file,
+                    "cluster " + clusterId + " is not registered in the catalogue at " + store.address(),
+                    "If that is the right catalogue, first run 'shelfmark migrate --import-only', or 'shelfmark init'"
+                            + " for a cluster without tiered data"));
+        }
+        messages.line(
+                "checked: the login may write to " + store.address() + ", where " + StateChanges.describe(cluster));
+        List<Obstacle> found = new ArrayList<>();
+        if (cluster.state().sourceOfTruth() == ClusterState.SourceOfTruth.TOPIC) {
+            KafkasManagerCheck.address(file).ifPresent(found::add);
+            if (kafka != null) {
+                found.addAll(KafkasManagerCheck.compare(file, kafka, kafka.layout()));
+            }
+        }
+        new BucketCheck(file, store.listing(), cluster, messages).check().ifPresent(found::add);
+        return found;
+    }
+}

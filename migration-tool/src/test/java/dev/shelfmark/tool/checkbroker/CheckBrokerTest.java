@@ -1,0 +1,223 @@
+package dev.shelfmark.tool.checkbroker;
+
+import static dev.shelfmark.tool.migrate.shared.BrokerInstructions.CLASS_PATH;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.AuditFixture;
+import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.Shell.Result;
+import dev.shelfmark.tool.migrate.brokerfile.BrokerMachine;
+import dev.shelfmark.tool.migrate.shared.BrokerInstructions;
+import dev.shelfmark.tool.storage.reader.DirectoryPlugin;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.kafka.common.config.provider.FileConfigProvider;
+import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code BrokerFileCheckTest} has the wrong settings, and {@code WrongSetUpsTest} the logins to a real database. */
+final class CheckBrokerTest {
+
+    private final Shell shell;
+    private final BrokerMachine machine;
+    private final DirectoryPlugin.Control storage;
+
+    CheckBrokerTest(@TempDir Path directory) throws IOException {
+        shell = new Shell(directory);
+        shell.user = "kafka";
+        shell.registered(ClusterState.IMPORTING);
+        machine = new BrokerMachine(directory, shell);
+        storage = DirectoryPlugin.control(machine.bucket);
+    }
+
+    private Result check(String... options) throws IOException {
+        return shell.run(String.join(" ", "check-broker " + machine.file(), String.join(" ", options)));
+    }
+
+    private void assertNotReady(String message) throws IOException {
+        assertThat(check().exits(1).terminal()).containsIgnoringWhitespaces(message, "is not ready: 1 obstacle,");
+    }
+
+    /** Tiers two segments, and returns the index of the newer one. The older one has no objects. */
+    private Path tier(String topic) throws IOException {
+        SegmentRecord newer = AuditFixture.finished(0, 100, 199);
+        AuditFixture.of(shell.store(), topic, 0).put(AuditFixture.finished(0, 0, 99), newer);
+        return Files.createFile(machine.bucket.resolve(newer.segmentId() + ".OFFSET"));
+    }
+
+    @Test
+    void aPreparedBrokerIsReadyAndNothingChanges() throws IOException {
+        tier("orders");
+
+        assertThat(check().exits(0).err().lines())
+                .satisfiesExactly(
+                        line -> assertThat(line).isEqualTo("checked: the settings, as the user kafka"),
+                        line -> assertThat(line).startsWith("checked: the class path"),
+                        line -> assertThat(line).contains("may write", Shell.CLUSTER + " is importing"),
+                        line -> assertThat(line).endsWith("can read a segment of orders-0"),
+                        line -> assertThat(line).startsWith("broker 1 is ready: no obstacles, 0 warnings"));
+        assertThat(storage.fetches).containsExactly("100.OFFSET");
+        assertThat(shell.connections).isEmpty();
+        assertThat(shell.provider.database.heartbeats(Shell.CLUSTER)).isEmpty();
+        assertThat(machine.logs.toFile().list()).containsExactly("meta.properties");
+    }
+
+    @Test
+    void rootIsRefusedBeforeItReadsAnythingUnlessTheBrokerRunsAsRoot() throws IOException {
+        tier("orders");
+        shell.user = "root";
+
+        assertThat(check().exits(2).err()).contains("sudo -u kafka shelfmark check-broker " + machine.file());
+        assertThat(storage.fetches).isEmpty();
+
+        check("--broker-runs-as-root").exits(0);
+    }
+
+    /** No user, not even root, can write below an ordinary file. */
+    @Test
+    void whoeverCannotWriteALogDirectoryIsNotKafkasUser() throws IOException {
+        tier("orders");
+        Path closed = machine.logs.resolve("meta.properties/logs");
+        machine.settings.put("log.dirs", closed.toString());
+        assertNotReady("cannot write to the log directory " + closed);
+        assertThat(storage.fetches).isEmpty();
+
+        machine.settings.put("log.dirs", machine.logs + "," + closed);
+        check().exits(0);
+
+        machine.settings.put("rlmm.config.state.directory", machine.file() + "/state");
+        assertNotReady("cannot write its journal");
+    }
+
+    @Test
+    void theBrokersTellTheClusterOfADiskThatIsNotFormatted() throws IOException {
+        Files.delete(machine.logs.resolve("meta.properties"));
+
+        assertThat(check().exits(2).err()).contains("add --bootstrap-server");
+        check("--bootstrap-server b:1").exits(0);
+    }
+
+    @Test
+    void aCatalogueThatDoesNotKnowTheClusterIsRefused() throws IOException {
+        Files.writeString(machine.logs.resolve("meta.properties"), "cluster.id=other");
+
+        assertNotReady("cluster other is not registered");
+    }
+
+    @Test
+    void kafkasOwnManagerNeedsItsSettingsOnlyWhileItIsUsed() throws IOException {
+        machine.settings.remove(BrokerMachine.LISTENER);
+        assertNotReady("listener.name is not set");
+
+        shell.registered(ClusterState.READY);
+        check().exits(0);
+    }
+
+    @Test
+    void placeholdersAreResolved() throws IOException {
+        Path values = machine.bucket.resolve("values");
+        machine.settings.putAll(Map.of(
+                "config.providers",
+                "file",
+                "config.providers.file.class",
+                FileConfigProvider.class.getName(),
+                "rlmm.config.write.threads",
+                "${file:" + values + ":threads}"));
+        assertNotReady("Correct the placeholder");
+
+        Files.writeString(values, "threads=0");
+        assertNotReady("Value must be at least 1");
+
+        Files.writeString(values, "threads=1");
+        check().exits(0);
+    }
+
+    @Test
+    void aByteOrderMarkIsRefused() throws IOException {
+        machine.beginning = "\uFEFF";
+
+        assertNotReady("byte order mark");
+    }
+
+    @Test
+    void theClassPathMustHaveOneCompletePluginAndNothingOfKafka() throws IOException {
+        String right = Objects.requireNonNull(machine.settings.get(CLASS_PATH));
+        Path shaded = machine.jar("other.jar", RemoteLogMetadataManager.class.getName());
+        Path second = machine.jar("old.jar", BrokerInstructions.PLUGIN_CLASS);
+        Path truncated = Files.writeString(machine.jar("truncated.jar"), "PK");
+        Map<String, String> mistakes = Map.of(
+                right.replace("/*", ""),
+                "does not contain the plugin",
+                machine.plugin("another.Store"),
+                "for the store memory",
+                right + ":" + shaded,
+                "Kafka's own classes in " + shaded,
+                right + ":" + second,
+                "2 builds of Shelfmark",
+                right + ":" + truncated,
+                "cannot load " + truncated);
+
+        for (Map.Entry<String, String> mistake : mistakes.entrySet()) {
+            machine.settings.put(CLASS_PATH, mistake.getKey());
+            assertNotReady(mistake.getValue());
+        }
+        machine.settings.put(CLASS_PATH, right + ":/nowhere/*");
+        check().exits(0);
+    }
+
+    @Test
+    void aPluginOnTheBrokersOwnClassPathMustBeShown() throws IOException {
+        String plugin = Objects.requireNonNull(machine.settings.remove(CLASS_PATH));
+        assertNotReady("class.path is not set");
+
+        shell.environment.put("CLASSPATH", plugin);
+        check().exits(0);
+    }
+
+    @Test
+    void aBucketThatRefusesTheBrokerIsAnError() throws IOException {
+        tier("orders");
+        storage.fault = (fetch, content) -> {
+            content.close();
+            throw new IOException("403 Access Denied");
+        };
+
+        Result result = check("--output json").exits(1);
+
+        assertThat(result.values("kind")).containsExactly("BROKER_BUCKET");
+        assertThat(result.out()).contains("403 Access Denied");
+    }
+
+    @Test
+    void oneLostSegmentIsNotBlamedOnTheBrokerButAWrongBucketIs() throws IOException {
+        List<Path> indexes = List.of(tier("orders"), tier("payments"));
+        for (Path lost : indexes) {
+            Files.delete(lost);
+            check().exits(0);
+            Files.createFile(lost);
+        }
+
+        machine.settings.put("rsm.config.directory", machine.logs.toString());
+        assertNotReady("was not found");
+    }
+
+    @Test
+    void aStoragePluginThatDoesNotStartIsAnErrorWithoutItsSecret() throws IOException {
+        machine.settings.put("rsm.config.aws.secret.access.key", "only-for-kafka");
+
+        assertNotReady("cannot start the RemoteStorageManager");
+        assertThat(check().terminal()).doesNotContain("only-for-kafka");
+    }
+
+    @Test
+    void withoutASegmentTheBucketCountsAsUntested() throws IOException {
+        assertThat(check("--output json").exits(0).values("kind")).containsExactly("NOT_TRIED");
+    }
+}
