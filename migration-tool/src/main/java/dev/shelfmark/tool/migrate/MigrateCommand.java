@@ -10,6 +10,7 @@ import dev.shelfmark.tool.migrate.brokerfile.BrokerFileCheck;
 import dev.shelfmark.tool.migrate.brokerfile.LeftoverSettings;
 import dev.shelfmark.tool.migrate.brokerfile.TrustedFiles;
 import dev.shelfmark.tool.migrate.importer.SkippedEvents;
+import dev.shelfmark.tool.migrate.preflight.GroupsAtGaps;
 import dev.shelfmark.tool.migrate.preflight.HiddenTopics;
 import dev.shelfmark.tool.migrate.preflight.MissingOffsets;
 import dev.shelfmark.tool.migrate.preflight.Preflight;
@@ -31,6 +32,7 @@ import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.cluster.CutoverMarker;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.groups.SkipOption;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -75,6 +77,9 @@ public final class MigrateCommand extends ToolCommand {
 
     @Mixin
     private final RoleOptions roles = new RoleOptions();
+
+    @Mixin
+    private final SkipOption skipping = new SkipOption();
 
     @Option(
             names = "--import-only",
@@ -254,6 +259,7 @@ public final class MigrateCommand extends ToolCommand {
             if (options.strimzi != null) {
                 new ReplicaGuard(run).requireWhole("do not apply the Kafka resource until this command succeeds");
             }
+            GroupsAtGaps.protect(run, skipping, options.strimzi != null);
             String next = options.strimzi == null
                     ? "run 'shelfmark topics' to see what was imported, and 'shelfmark migrate' to continue"
                     : "apply the Kafka resource with Shelfmark's lines, wait until it is ready, and then cut over";
@@ -264,6 +270,7 @@ public final class MigrateCommand extends ToolCommand {
         switch (state) {
             case IMPORTING -> {
                 work.prepare();
+                GroupsAtGaps.protect(run, skipping, true);
                 // Restarting the brokers takes a long time, so if we had to wait, we import and verify again.
                 while (switchover.awaitBrokers()) {
                     work.prepare();

@@ -8,6 +8,7 @@ import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.memory.InMemoryAdministration;
 import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.Shell.Result;
 import dev.shelfmark.tool.Tampering;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -23,6 +25,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
@@ -80,11 +83,33 @@ class MigrateImportTest extends MigratingCluster {
                         "the first 5 records of the topic were deleted",
                         "error: no segment is known for 104 tiered offsets: orders-0 (offsets 0 to 103). Do not restart",
                         "names no bucket")
-                .contains("auto.offset.reset=none")
                 .endsWith("add --accept-missing-offsets 104\n");
         migrate("--accept-missing-offsets", "103").exits(1);
         assertUntouched();
         assertThat(migrate("--accept-missing-offsets", "104").exits(0).err()).contains("104 tiered offsets");
+    }
+
+    @Test
+    void acceptedOffsetsCostAGroupNothingElse() {
+        TopicPartition orders = new TopicPartition("orders", 0);
+        shell.localStart(UUID.randomUUID(), "orders", 0, 104);
+        shell.brokers.groups.commit("stopped", orders, 7);
+        shell.brokers.groups.commit("running", orders, 9);
+        shell.brokers.groups.commit("ahead", orders, 200);
+        shell.brokers.groups.running.addAll(List.of("running", "ahead"));
+        String accept = "--accept-missing-offsets=104";
+
+        Result refused = migrate(accept).exits(1);
+        assertThat(refused.err()).contains("--accept-skipping running");
+        assertUntouched();
+
+        shell.runConfigured("migrate --import-only --bootstrap-server b:1 --accept-skipping running " + accept)
+                .exits(0);
+        assertThat(shell.brokers.groups.offset("stopped", orders)).isEqualTo(7);
+
+        migrate(accept, "--accept-skipping=running").exits(0);
+        assertThat(shell.brokers.groups.offset("stopped", orders)).isEqualTo(104);
+        assertThat(shell.brokers.groups.offset("running", orders)).isEqualTo(9);
     }
 
     @Test

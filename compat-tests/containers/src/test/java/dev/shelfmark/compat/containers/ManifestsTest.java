@@ -148,7 +148,7 @@ class ManifestsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "import add-to-kafka.yaml user.yaml, --skip-record 3:17 --accept-missing-offsets 515",
+        "import add-to-kafka.yaml user.yaml, --skip-record 3:17 --accept-missing-offsets 515 --accept-skipping=*",
         "cutover, '--absent 1,2'",
         "rollback, --absent=3"
     })

@@ -106,7 +106,12 @@ public final class MissingOffsets {
 
     /** Returns the obstacle that missing offsets are to a rollback; see {@link #obstacle}. */
     static Optional<Obstacle> beforeRollback(Migration run) {
-        return obstacle(run, find(run, () -> {}), () -> null, missing -> RUN_CHECK);
+        return obstacle(
+                run,
+                find(run, () -> {}),
+                () -> null,
+                missing -> RUN_CHECK
+                        + ", and how to get the consumer groups past those that are lost (docs/guides/repair.md#move-consumers-past-a-gap)");
     }
 
     /**
@@ -156,8 +161,9 @@ public final class MissingOffsets {
         return Optional.of(Obstacle.error(
                 Obstacle.Kind.MISSING_OFFSETS,
                 describe(gaps),
-                advice.apply(missing) + ". To accept the loss of all records that are listed above, first "
-                        + Coverage.GROUPS_FIRST + ". Then add --accept-missing-offsets " + Coverage.count(gaps)));
+                advice.apply(missing)
+                        + ". To accept the loss of all records that are listed above, add --accept-missing-offsets "
+                        + Coverage.count(gaps)));
     }
 
     /** Chooses the next step. Records on disk come first, because local retention does not wait. */
@@ -189,7 +195,7 @@ public final class MissingOffsets {
             printCommands(run, whollyOnDisk, "remote.storage.enable=false,remote.log.delete.on.disable=true");
             return "The leaders have all records of " + Obstacles.some(whollyOnDisk) + " on disk, so turn tiering off"
                     + " with the kafka-configs.sh command above, " + RUN_AGAIN + ". When you turn tiering on after the"
-                    + " cutover, the records are uploaded (docs/guides/migration.md#records-are-missing)";
+                    + " cutover, the records are uploaded (docs/guides/blocked-migration.md#records-are-missing)";
         }
         return String.join(". ", otherSteps(run, missing, onDisk));
     }

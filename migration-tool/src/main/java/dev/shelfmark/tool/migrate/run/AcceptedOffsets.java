@@ -17,6 +17,7 @@ import org.apache.kafka.common.TopicIdPartition;
 public final class AcceptedOffsets {
     private final long limit;
     private final Map<TopicIdPartition, RangeSet<Long>> accepted = new HashMap<>();
+    private List<Coverage.Gap> gaps = List.of();
     private boolean hasLooked;
 
     AcceptedOffsets(long limit) {
@@ -26,10 +27,16 @@ public final class AcceptedOffsets {
     /** Records the result of a search for missing offsets, which may have found none. */
     public void found(List<Coverage.Gap> gaps) {
         if (!hasLooked && Coverage.count(gaps) <= limit) {
+            this.gaps = gaps;
             gaps.forEach(gap -> accepted.computeIfAbsent(gap.partition(), unused -> TreeRangeSet.create())
                     .add(offsets(gap)));
         }
         hasLooked = true;
+    }
+
+    /** Returns the accepted offsets, as the first search found them. */
+    public List<Coverage.Gap> gaps() {
+        return gaps;
     }
 
     public boolean covers(Coverage.Gap gap) {
