@@ -8,6 +8,8 @@ import dev.shelfmark.tool.storage.reader.OffsetRange;
 import dev.shelfmark.tool.storage.reader.ReconstructedLog;
 import dev.shelfmark.tool.storage.reader.RecordSelection;
 import dev.shelfmark.tool.storage.reader.RemoteStorage;
+import dev.shelfmark.tool.storage.reader.SegmentFault;
+import dev.shelfmark.tool.storage.reader.SegmentIndexes;
 import dev.shelfmark.tool.storage.reader.TieredLogReader;
 import dev.shelfmark.tool.storage.reader.TopicRows;
 import dev.shelfmark.tool.support.kafka.LogRange;
@@ -16,8 +18,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -124,6 +128,29 @@ record DeletedLog(
     TieredLogReader open(RemoteStorage storage, long from, Runnable beforeEachBatch) {
         return new TieredLogReader(
                 storage, partition, slices, RecordSelection.committed(new OffsetRange(from, end)), beforeEachBatch);
+    }
+
+    /** Whether the partition still exists, so that brokers may upload more of it. */
+    boolean isServed() {
+        return end != Long.MAX_VALUE;
+    }
+
+    /** Returns where the first transaction begins that has deleted records, and whose end may still be uploaded. */
+    OptionalLong firstUndecided(RemoteStorage storage) {
+        ReconstructedLog.Slice last = slices.get(slices.size() - 1);
+        if (!isServed() || !last.offsets().contains(last.segment().endOffset())) {
+            return OptionalLong.empty();
+        }
+        RemoteLogSegmentMetadata segment = RemoteStorage.metadata(partition, last.segment());
+        try {
+            return new SegmentIndexes(storage, segment)
+                    .openTransactions().values().stream()
+                            .mapToLong(Long::longValue)
+                            .filter(first -> first < end)
+                            .min();
+        } catch (SegmentFault e) {
+            throw e.toFailure(segment);
+        }
     }
 
     int number() {

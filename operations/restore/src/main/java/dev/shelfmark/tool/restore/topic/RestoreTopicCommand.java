@@ -1,43 +1,35 @@
 package dev.shelfmark.tool.restore.topic;
 
-import com.google.common.collect.Maps;
-import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.TextualId;
-import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.storage.bucket.AivenSettings;
 import dev.shelfmark.tool.storage.bucket.S3Bucket;
 import dev.shelfmark.tool.storage.bucket.SegmentLayout;
 import dev.shelfmark.tool.storage.reader.OffsetRange;
 import dev.shelfmark.tool.storage.reader.PluginOptions;
 import dev.shelfmark.tool.storage.reader.RemoteStorage;
-import dev.shelfmark.tool.storage.reader.TopicRows;
 import dev.shelfmark.tool.support.cli.CommandKeys;
 import dev.shelfmark.tool.support.cli.Confirmation;
-import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.cli.Workers;
 import dev.shelfmark.tool.support.console.Column;
 import dev.shelfmark.tool.support.console.Column.Form;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.OutputOption;
+import dev.shelfmark.tool.support.console.Shell;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.KafkaClients;
 import dev.shelfmark.tool.support.kafka.KafkaConnection;
-import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.listing.CatalogueReader;
 import dev.shelfmark.tool.support.listing.InspectCommand;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -114,7 +106,8 @@ public final class RestoreTopicCommand extends InspectCommand {
 
     @Option(
             names = "--skip-missing",
-            description = "Copy the available records even if some objects or rows are missing.")
+            description =
+                    "Copy the available records even if others cannot be copied, for example because their objects or rows are missing.")
     private boolean skipMissing;
 
     @Mixin
@@ -149,7 +142,8 @@ public final class RestoreTopicCommand extends InspectCommand {
                 layout != null ? layout : setting(CommandKeys.BUCKET_LAYOUT).orElse("aiven"));
         Optional<ResultFile> objects = Optional.ofNullable(objectsFile).map(file -> new ResultFile("--objects", file));
         try (RemoteStorage storage = plugin.open()) {
-            List<DeletedLog> logs = findDeleted(catalogue);
+            DeletedTopic topic = findDeleted(catalogue);
+            List<DeletedLog> logs = topic.logs();
             if (undelete) {
                 undelete(missingKeys(probe(logs, storage), names));
             }
@@ -165,9 +159,12 @@ public final class RestoreTopicCommand extends InspectCommand {
                 return;
             }
             requireComplete(plans, missing);
+            if (!skipMissing) {
+                requireNothingLeftOut(topic, storage);
+            }
             plans.forEach(this::warnOfGaps);
             try (KafkaClients kafka = new KafkaClients(connection, progress())) {
-                restore(plans, new TargetTopic(kafka, to, storage, () -> showProgress(storage)));
+                restore(topic, plans, new TargetTopic(kafka, to, storage, () -> showProgress(storage)));
             }
         }
     }
@@ -180,60 +177,11 @@ public final class RestoreTopicCommand extends InspectCommand {
         }
     }
 
-    /**
-     * Finds the deleted records of the selected topic. If several topics have had its name, those without deleted
-     * records are ignored.
-     */
-    private List<DeletedLog> findDeleted(CatalogueReader catalogue) {
-        List<DeletedLog> logs = new ArrayList<>();
+    private DeletedTopic findDeleted(CatalogueReader catalogue) {
         try (Brokers cluster = context().brokers().connect(brokerOptions().required())) {
             cluster.requireReleaseFor("'shelfmark restore topic'");
-            PartitionFilter ofCluster = new PartitionFilter(
-                    Objects.requireNonNullElseGet(filter().cluster(), cluster::clusterId),
-                    filter().topic(),
-                    filter().partitions());
-            Map<UUID, List<ListedPartition>> topics = catalogue.partitions(ofCluster, List.of()).stream()
-                    .collect(Collectors.groupingBy(partition -> partition.key().topicId()));
-            for (List<ListedPartition> partitions : topics.values()) {
-                Map<ListedPartition, List<SegmentRecord>> rows = Maps.toMap(partitions, partition -> {
-                    context().requireRunning();
-                    return DeletedLog.readRows(catalogue.listing(), partition, deletedSince);
-                });
-                Map<Integer, LogRange> served = TopicRows.logRanges(cluster, partitions);
-                rows.forEach((partition, itsRows) -> logs.add(DeletedLog.of(
-                        partition, itsRows, served.get(partition.key().partition()))));
-            }
+            return DeletedTopic.find(catalogue, cluster, filter(), deletedSince, context(), progress());
         }
-        if (catalogue.unreadableRows() > 0) {
-            throw CommandException.refused(
-                    "the topic may have partitions whose rows cannot be read; run 'shelfmark check'");
-        }
-        logs.stream().filter(log -> !log.abandoned().isEmpty()).forEach(this::warnOfAbandonedSegments);
-        logs.removeIf(log -> log.deleted().isEmpty());
-        if (logs.isEmpty()) {
-            throw CommandException.refused(filter() + " has no deleted segments that the command can copy. It copies"
-                    + " only the offsets below the log start offset, and the catalogue keeps their rows only for"
-                    + " deleted.segments.retention.ms");
-        }
-        TopicRows.requireOneTopic(logs.stream().map(DeletedLog::partition).toList());
-        return logs;
-    }
-
-    private void warnOfAbandonedSegments(DeletedLog log) {
-        List<SegmentRecord> rows = log.abandoned();
-        long first = rows.stream().mapToLong(SegmentRecord::startOffset).min().orElseThrow();
-        long last = rows.stream().mapToLong(SegmentRecord::endOffset).max().orElseThrow();
-        int epoch = rows.stream()
-                .mapToInt(row -> row.leaderEpochs().lastEpoch())
-                .max()
-                .orElseThrow();
-        progress()
-                .warning("records in " + Formats.count(rows.size(), "segment") + " of " + log.name() + " (topic id "
-                        + TextualId.of(log.partition().key().topicId()) + ", offsets " + first + " to " + last
-                        + ", up to leader epoch " + epoch
-                        + ") are left out, because the log has lost them, for example to an"
-                        + " empty replica or in an unclean election. To read them, see"
-                        + " docs/guides/restore-topic.md#a-partition-has-started-again");
     }
 
     private List<PartitionPlan> probe(List<DeletedLog> logs, RemoteStorage storage) {
@@ -292,10 +240,24 @@ public final class RestoreTopicCommand extends InspectCommand {
         }
     }
 
-    private void restore(List<PartitionPlan> plans, TargetTopic target) {
+    private static void requireNothingLeftOut(DeletedTopic topic, RemoteStorage storage) {
+        if (topic.hasAbandonedSegments()) {
+            throw CommandException.refused(
+                    "the records of the warning above would be left out; add --skip-missing to copy the rest");
+        }
+        for (DeletedLog log : topic.logs()) {
+            log.firstUndecided(storage).ifPresent(offset -> {
+                throw CommandException.refused("the transaction of " + log.name() + " at offset " + offset
+                        + " does not end in the remote storage yet, so its records would be left out even if it was"
+                        + " committed. Wait until its end has been uploaded, or add --skip-missing to copy the rest");
+            });
+        }
+    }
+
+    private void restore(DeletedTopic topic, List<PartitionPlan> plans, TargetTopic target) {
         List<DeletedLog> logs = plans.stream().map(PartitionPlan::available).toList();
-        Map<Integer, TargetTopic.Position> positions =
-                target.inspect(TargetRules.Needs.of(plans, context().now()), logs);
+        Map<Integer, TargetTopic.Position> positions = target.inspect(
+                TargetRules.Needs.of(topic.partitions(), plans, context().now()), logs);
         long before = positions.values().stream()
                 .mapToLong(TargetTopic.Position::records)
                 .sum();
@@ -305,8 +267,8 @@ public final class RestoreTopicCommand extends InspectCommand {
                             + ", so the copy continues from there");
         }
         progress()
-                .note("the records get new offsets, so the committed offsets of consumer groups do not"
-                        + " apply. Records that were removed from these segments with delete-records are restored too");
+                .note(
+                        "the records get new offsets, and include those that delete-records had removed from these segments");
         if (!confirmation.isGiven()) {
             progress().line("nothing was copied; add --yes to copy the records into " + to);
             return;
@@ -314,11 +276,24 @@ public final class RestoreTopicCommand extends InspectCommand {
         for (DeletedLog log : logs) {
             TargetTopic.Copied copied = target.copy(log, Objects.requireNonNull(positions.get(log.number())));
             progress().line(to + "-" + log.number() + " has " + Formats.count(copied.records(), "record"));
-            copied.openTransactions()
-                    .forEach((producer, offsets) -> progress()
-                            .warning("a transaction of producer " + producer + " within offsets " + offsets
-                                    + " of partition " + log.number() + " does not end in the remote storage, so it"
-                                    + " counts as aborted; other producers' records in that range are copied"));
+            copied.openTransactions().forEach((producer, offsets) -> warnOfOpenTransaction(log, producer, offsets));
+        }
+        progress()
+                .next("a group would start at the end of " + to + ", so run for each group: kafka-consumer-groups.sh"
+                        + " --bootstrap-server "
+                        + Shell.quote(brokerOptions().required().bootstrapServers())
+                        + " --topic " + Shell.quote(to) + " --reset-offsets --to-earliest --execute --group GROUP");
+    }
+
+    private void warnOfOpenTransaction(DeletedLog log, long producer, OffsetRange offsets) {
+        progress()
+                .warning("a transaction of producer " + producer + " within offsets " + offsets + " of partition "
+                        + log.number()
+                        + " does not end in the remote storage, so it counts as aborted; other producers'"
+                        + " records in that range are copied");
+        // The producer snapshot of a replica that joined late does not show such a transaction beforehand.
+        if (log.isServed() && !skipMissing) {
+            exitWith(ExitCode.REFUSED.code());
         }
     }
 

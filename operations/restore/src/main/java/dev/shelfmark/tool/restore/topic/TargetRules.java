@@ -25,7 +25,7 @@ final class TargetRules {
      */
     record Needs(int partitions, Duration age, Duration lead, long bytes) {
 
-        static Needs of(List<PartitionPlan> plans, Instant now) {
+        static Needs of(int partitions, List<PartitionPlan> plans, Instant now) {
             long oldest = plans.stream()
                     .mapToLong(PartitionPlan::oldestTimestampMs)
                     .min()
@@ -36,7 +36,7 @@ final class TargetRules {
                     .max()
                     .orElse(0);
             return new Needs(
-                    plans.stream().mapToInt(plan -> plan.log().number()).max().orElseThrow() + 1,
+                    partitions,
                     Duration.ofMillis(Math.max(0, now.toEpochMilli() - oldest)),
                     Duration.ofMillis(Math.max(0, newest - now.toEpochMilli())),
                     plans.stream()
@@ -47,7 +47,7 @@ final class TargetRules {
 
         /**
          * Says how many partitions the topic needs. With any other number than the old one, producers would send a key
-         * to another partition than before. We only know a lower bound, because not every partition has deleted records.
+         * to another partition than before. We only know a lower bound, because a partition without segments leaves no trace.
          */
         String describePartitions() {
             return "as many partitions as the old topic had, which is at least " + partitions;

@@ -60,7 +60,7 @@ final class TargetRulesTest {
                 List.of(new ReconstructedLog.Slice(segment, new OffsetRange(0, 9))),
                 9,
                 List.of());
-        TargetRules.Needs needs = TargetRules.Needs.of(List.of(new PartitionPlan(log, Set.of(), false, nanos)), now);
+        TargetRules.Needs needs = TargetRules.Needs.of(1, List.of(new PartitionPlan(log, Set.of(), false, nanos)), now);
         String key = "message.timestamp.after.max.ms";
 
         assertThat(TargetRules.objections(topic(key, "3600000"), 1, needs))

@@ -7,6 +7,7 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import java.io.IOException;
@@ -21,10 +22,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The plan of {@code restore topic}, as far as it needs no real brokers. */
 @ResourceLock(Resources.SYSTEM_PROPERTIES)
 final class RestoreTopicPlanTest {
+
+    private static final int PASSED = 2;
 
     private final TieredPartition orders;
     private final Path objects;
@@ -147,10 +152,8 @@ final class RestoreTopicPlanTest {
         deleted(Duration.ofHours(1));
         orders.write(1).upload(row -> row.state(SegmentState.DELETE_SEGMENT_FINISHED));
         orders.write(1).upload();
-        // An invalid setting ends the command after its plan, before it needs real brokers.
-        Path client = Files.writeString(objects.resolveSibling("client.properties"), "request.timeout.ms=never");
 
-        Shell.Result result = plan(" --skip-missing --command-config " + client).exits(2);
+        Shell.Result result = plan(" --skip-missing" + withoutKafka()).exits(PASSED);
 
         assertThat(result.out().lines()).contains("0,9,2,6");
         assertThat(result.err())
@@ -223,6 +226,61 @@ final class RestoreTopicPlanTest {
 
         assertThat(result.out().lines()).contains("0,5,0,2");
         assertThat(result.err()).contains("some of the offsets are not in any known segment");
+    }
+
+    @Test
+    void aCatalogueThatARollbackHasFrozenIsNotTakenForComplete() throws IOException {
+        deleted(Duration.ofHours(1));
+        orders.shell.registered(ClusterState.BRIDGED);
+
+        assertThat(plan("").exits(1).err()).contains("lacks the latest changes", "--skip-missing to copy");
+        assertThat(objects).doesNotExist();
+    }
+
+    /** Without s3:ListBucket, S3 denies the request for a missing object. */
+    @ParameterizedTest
+    @CsvSource({
+        "'User: ada is not authorized to perform: s3:ListBucket on resource: tiered', 0, undelete the 3 objects",
+        "'User: ada is not authorized to perform: s3:GetObject on resource: tiered/key', 6, could not be read",
+        "Access Denied, 6, unless the plugin has s3:ListBucket"
+    })
+    void aDenialCountsAsAMissingObjectOnlyIfItNamesTheListing(String denial, int exit, String said) throws IOException {
+        orders.write(1).upload(row -> row.finishedVersion(1));
+        orders.plugin.fault = (fetch, content) -> {
+            content.close();
+            throw new IOException(denial + " (Service: S3, Status Code: 403, Request ID: 1)");
+        };
+
+        assertThat(plan("").exits(exit).err()).contains(said);
+    }
+
+    @Test
+    void segmentsThatCannotBeCopiedStopTheCopyOfTheOthers() throws IOException {
+        orders.write(2).upload(row -> row.finishedVersion(1));
+        orders.elect(0, 0).write(1).upload(row -> row.finishedVersion(2));
+
+        assertThat(plan(withoutKafka()).exits(1).err()).contains("1 segment of orders-0", "add --skip-missing");
+        plan(withoutKafka() + " --skip-missing").exits(PASSED);
+    }
+
+    @Test
+    void aTransactionOfALiveTopicThatMayStillBeCommittedStopsTheCopy() throws IOException {
+        orders.transactional(7).write(1).upload(row -> row.finishedVersion(1));
+        orders.shell.topic(orders.rows.key().topicId(), "orders", -1);
+        orders.shell.logStart("orders", 0, 3, 0);
+
+        assertThat(plan(withoutKafka()).exits(1).err()).contains("orders-0 at offset 0", "add --skip-missing");
+        plan(withoutKafka() + " --skip-missing").exits(PASSED);
+
+        // A transaction among the records that are still served is not ours to copy.
+        orders.commit(7).transactional(7).upload(row -> row.finishedVersion(2));
+        plan(withoutKafka()).exits(PASSED);
+    }
+
+    /** An invalid setting ends the command with {@link #PASSED} after its plan, before it needs real brokers. */
+    private String withoutKafka() throws IOException {
+        return " --command-config "
+                + Files.writeString(objects.resolveSibling("client.properties"), "request.timeout.ms=never");
     }
 
     @Test

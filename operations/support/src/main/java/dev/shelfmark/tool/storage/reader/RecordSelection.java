@@ -13,11 +13,16 @@ public record RecordSelection(OffsetRange offsets, long sinceMs, long untilMs, I
         /** All records are read. */
         UNCOMMITTED,
         /** An open transaction counts as aborted, and the records after it are read. */
-        ALL_COMMITTED
+        ALL_COMMITTED,
+        /**
+         * The same, but the outcomes come from the markers, since an index may lack an abort. Segments with transactions
+         * are then read twice.
+         */
+        COMMITTED_BY_MARKERS
     }
 
-    /** Selects all committed records of a range. */
+    /** Selects the committed records of a range, for a caller that cannot take a record back. */
     public static RecordSelection committed(OffsetRange offsets) {
-        return new RecordSelection(offsets, Long.MIN_VALUE, Long.MAX_VALUE, Isolation.ALL_COMMITTED);
+        return new RecordSelection(offsets, Long.MIN_VALUE, Long.MAX_VALUE, Isolation.COMMITTED_BY_MARKERS);
     }
 }

@@ -31,6 +31,9 @@ public final class SegmentFault extends Exception {
     /** Azure's error code for an archived object. We match on the text because Azure uses one class for all errors. */
     private static final String AZURE_ARCHIVED = "<Code>BlobArchived</Code>";
 
+    /** Reading an object needs no listing, so S3 denies a read for this reason only if the object is missing. */
+    private static final String S3_HIDES_ABSENCE = "not authorized to perform: s3:ListBucket ";
+
     private final Kind kind;
 
     /** Creates a fault that has no exception as its cause. */
@@ -60,7 +63,8 @@ public final class SegmentFault extends Exception {
     }
 
     private static Kind kindOf(Throwable cause) {
-        if (cause instanceof RemoteResourceNotFoundException) {
+        if (cause instanceof RemoteResourceNotFoundException
+                || String.valueOf(cause.getMessage()).contains(S3_HIDES_ABSENCE)) {
             return Kind.NOT_FOUND;
         }
         if (cause instanceof BadPaddingException) {
@@ -97,6 +101,9 @@ public final class SegmentFault extends Exception {
             case NOT_READ ->
                 " could not be read: %s; check the connection to the storage, the permissions and the plugin's keys";
         };
-        return CommandException.storage(what + failure.formatted(getMessage()), this);
+        String hint = String.valueOf(getMessage()).contains("Access Denied")
+                ? ". S3 also gives this answer for a missing object, unless the plugin has s3:ListBucket"
+                : "";
+        return CommandException.storage(what + failure.formatted(getMessage()) + hint, this);
     }
 }

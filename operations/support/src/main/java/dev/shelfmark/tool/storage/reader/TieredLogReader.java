@@ -72,7 +72,7 @@ public final class TieredLogReader implements AutoCloseable {
         this.slices = slices;
         this.selection = selection;
         this.beforeEachBatch = beforeEachBatch;
-        this.transactions = new TransactionOutcomes(storage, partition, slices);
+        this.transactions = new TransactionOutcomes(storage, partition, slices, selection.isolation(), beforeEachBatch);
         this.nextOffset = selection.offsets().start();
         this.sinceMs = selection.sinceMs();
     }

@@ -1,0 +1,72 @@
+package dev.shelfmark.tool.restore.topic;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.store.PartitionDeletion;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.admin.ListedPartition;
+import dev.shelfmark.tool.storage.reader.RemoteStorage;
+import dev.shelfmark.tool.storage.reader.StoragePlugin;
+import dev.shelfmark.tool.storage.reader.TieredLogReader;
+import dev.shelfmark.tool.storage.reader.TieredPartition;
+import dev.shelfmark.tool.support.cli.ConfigFile;
+import dev.shelfmark.tool.support.kafka.LogRange;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Which records a copy gets, wherever it continues, although a transaction index lacks an abort. */
+class DeletedLogTest {
+    private final TieredPartition orders;
+    private final List<SegmentRecord> rows = new ArrayList<>();
+
+    /** Producer 7 aborts the offsets 0 and 2, and commits 6. Producer 8 commits 1 and 3. */
+    DeletedLogTest(@TempDir Path directory) throws IOException {
+        orders = new TieredPartition(directory);
+        rows.add(orders.transactional(7).transactional(8).upload());
+        rows.add(orders.transactional(7).transactional(8).upload());
+        rows.add(orders.abort(7).commit(8).transactional(7).commit(7).upload());
+        Files.delete(orders.object(rows.get(2), "TRANSACTION"));
+    }
+
+    @Test
+    void noRunCopiesAnAbortedRecord() {
+        assertThat(copiedFrom(0, null)).containsExactly(1L, 3L, 6L);
+        assertThat(copiedFrom(2, null)).containsExactly(3L, 6L);
+        assertThat(copiedFrom(4, null)).containsExactly(6L);
+    }
+
+    @Test
+    void theMarkerMayBeAmongTheRecordsThatAreStillServed() {
+        assertThat(copiedFrom(0, new LogRange(2, 0, 8))).containsExactly(1L);
+    }
+
+    @Test
+    void aMarkerBehindAGapDecidesNothingBeforeTheGap() {
+        rows.remove(1);
+
+        assertThat(copiedFrom(0, null)).containsExactly(6L);
+    }
+
+    private List<Long> copiedFrom(long offset, @Nullable LogRange served) {
+        var partition = new ListedPartition(orders.rows.key(), "orders", 1, rows.size(), PartitionDeletion.NONE);
+        StoragePlugin plugin =
+                StoragePlugin.start("broker", Utils.propsToStringMap(ConfigFile.properties(orders.brokerFile)));
+        List<Long> offsets = new ArrayList<>();
+        try (RemoteStorage storage = new RemoteStorage(plugin, Duration.ofMinutes(1), Double.POSITIVE_INFINITY);
+                TieredLogReader reader = DeletedLog.of(partition, rows, served).open(storage, offset, () -> {})) {
+            for (Record record = reader.next(); record != null; record = reader.next()) {
+                offsets.add(record.offset());
+            }
+        }
+        return offsets;
+    }
+}
