@@ -159,7 +159,7 @@ final class ApplicationsDrill {
             slow.beginTransaction();
             slow.send(new ProducerRecord<>(aged.name(), "c", "1")).get();
             other.send(new ProducerRecord<>(aged.name(), "b", "1")).get();
-            assertThat(warnings(lost.run(Step.BACKUP, topics)))
+            assertThat(warnings(lost.run(Step.BACKUP, topics, "--wait=1s")))
                     .singleElement()
                     .asString()
                     .contains("aged-0 from offset 1 ", "open transaction");

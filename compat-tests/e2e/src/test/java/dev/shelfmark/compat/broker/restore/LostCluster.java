@@ -179,7 +179,7 @@ public final class LostCluster {
     /** Runs {@code restore finish} as a process of its own, on a machine whose locale has other digits. */
     ShelfmarkCommand.Result finishInArabic(String login) {
         return packaged.withJavaOptions("-Duser.language=ar -Duser.country=EG")
-                .start("restore", "finish", "--from", restored.toString(), login)
+                .start("restore", "finish", "--from", restored.toString(), login, "--replace-records")
                 .await(Duration.ofMinutes(10));
     }
 

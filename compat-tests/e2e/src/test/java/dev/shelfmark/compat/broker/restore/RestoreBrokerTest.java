@@ -317,7 +317,7 @@ class RestoreBrokerTest {
             early.forEach(Broker::start);
             early.forEach(cluster::awaitUp);
             assertThat(lost.run(Step.FINISH, admin, "--wait=2s").exits(1).output())
-                    .contains("orders-0", "these brokers are not running: 3.", "--election-type unclean");
+                    .contains("orders-0", "these brokers are not running: 3", "--election-type unclean");
             assertThat(cluster.admin()
                             .electLeaders(ElectionType.UNCLEAN, Set.of(orders.partition(0)))
                             .partitions()
@@ -342,8 +342,12 @@ class RestoreBrokerTest {
                 assertThat(early.position(orders.partition(0), LIMIT)).isGreaterThanOrEqualTo(ordersEnd);
                 early.commitSync(LIMIT);
 
-                assertThat(lost.run(Step.FINISH, admin).exits(4).output())
-                        .contains("was set again: 2", "group behind (its consumers must be stopped)");
+                assertThat(lost.run(Step.FINISH, admin).exits(1).output())
+                        .contains("was set again: 2", "a client wrote 1 record to _schemas", "--replace-records");
+                assertThat(lost.run(Step.FINISH, admin, "--replace-records")
+                                .exits(4)
+                                .output())
+                        .contains("group behind (its consumers must be stopped)");
                 assertThat(states(catalogue)).containsOnly(ClusterState.RECOVERING);
             }
             Awaitility.await("the consumer to leave its group")
@@ -351,7 +355,7 @@ class RestoreBrokerTest {
                     .until(() -> cluster.admin().describeConsumerGroups(List.of("behind")).all().get().values().stream()
                             .allMatch(group -> group.members().isEmpty()));
             assertThat(lost.finishInArabic(admin).exits(0).output())
-                    .contains("were read: 8", "of payments-0, whose end", "_schemas: a client wrote 1 record ")
+                    .contains("were read: 8", "of payments-0, whose end")
                     .containsPattern("orders: retention.ms=1000 deletes at least (\\d+) of \\1 segments");
             assertOneMarkerInEachPartition(cluster);
         }
@@ -533,8 +537,8 @@ class RestoreBrokerTest {
             createMetadataTopicThatExpires(cluster);
             old.start();
             try {
-                assertThat(lost.run(Step.FINISH).exits(0).output())
-                        .containsIgnoringWhitespaces("the cutover marker will not last", "retention.ms=604800000");
+                lost.run(Step.FINISH).exits(0);
+                assertThat(ownSettings(cluster, MetadataTopic.NAME)).containsEntry("retention.ms", "-1");
                 assertOneMarkerInEachPartition(cluster);
                 write(Map.of("bootstrap.servers", "127.0.0.1:" + oldPort), partition, 3_000);
                 Awaitility.await("the old broker to stay closed")
