@@ -115,6 +115,18 @@ final class GroupsFirstTest extends TieredCluster {
     }
 
     @Test
+    void withoutALeaderNoSegmentIsGivenUp() {
+        whole(lost);
+        SegmentRecord last = row(upload(segment(300, 399), "log"));
+        localStart(400);
+        shell.brokers.leaderless.add(TOPIC);
+
+        assertThat(repair(RETIRE + " --trust-bucket").exits(1).err()).contains("leader", "Nothing was changed");
+
+        assertThat(state(last)).isEqualTo(COPY_SEGMENT_FINISHED);
+    }
+
+    @Test
     void theLeadersConfirmationReplacesTheWaitForAge() {
         SegmentRecord young = row(at(Shell.NOW, segment(300, 399)));
         whole(lost);
