@@ -15,6 +15,9 @@ import java.util.List;
  */
 record LeaderConfirmation(Brokers brokers, boolean trustsBucket) {
 
+    /** Each marker costs a read from the bucket. */
+    private static final int MOST_MARKERS = 20;
+
     /**
      * Returns whether a range counts as lost, or false if the leader serves it. Both ends are tried, because the range
      * may span many segments, and its beginning may just have expired.
@@ -25,7 +28,7 @@ record LeaderConfirmation(Brokers brokers, boolean trustsBucket) {
     boolean isLost(Coverage.Gap gap, boolean mustAnswer) {
         List<FetchProbe> answers =
                 List.of(brokers.fetch(gap.partition(), gap.start()), brokers.fetch(gap.partition(), gap.last()));
-        if (answers.stream().anyMatch(answer -> answer.result() == FetchProbe.Result.SERVED)) {
+        if (answers.stream().anyMatch(FetchProbe::isServed)) {
             return false;
         }
         for (FetchProbe answer : answers) {
@@ -40,6 +43,19 @@ record LeaderConfirmation(Brokers brokers, boolean trustsBucket) {
             }
         }
         return true;
+    }
+
+    /**
+     * Returns where the transaction markers begin that directly precede a gap, or else the gap's start. An application
+     * that commits the offset after its last record stays in front of such markers, although it has read everything.
+     */
+    long startOfMarkersBefore(Coverage.Gap gap) {
+        long start = gap.start();
+        while (start > Math.max(0, gap.start() - MOST_MARKERS)
+                && brokers.fetch(gap.partition(), start - 1).result() == FetchProbe.Result.MARKER) {
+            start--;
+        }
+        return start;
     }
 
     /** Returns the error for a segment that seems to be lost, but that the leader serves. */

@@ -6,6 +6,8 @@ import com.google.common.collect.TreeRangeSet;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.tool.check.CheckSession;
+import dev.shelfmark.tool.check.finding.CheckSummary.Unexamined;
+import dev.shelfmark.tool.check.finding.CheckedPartition;
 import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.rules.GapRules;
@@ -28,6 +30,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +60,9 @@ final class LostOffsets {
     /** The losses that every group has passed, unless the operator has accepted it. */
     private final List<Loss> passed = new ArrayList<>();
 
+    /** The transaction markers directly before losses. A group that stands there has reached the loss. */
+    private final List<Loss> markers = new ArrayList<>();
+
     private final Set<Object> examinedRows = new HashSet<>();
 
     LostOffsets(CheckSession session, ConsistencyChecker checker, RepairPolicy policy, SkipOption option) {
@@ -77,6 +83,9 @@ final class LostOffsets {
             byPause.forEach((isPaused, gaps) -> {
                 List<Loss> unpaused = scope.mode() == CatalogueMode.IN_USE ? inUse : toBeLocked;
                 (isPaused ? paused : unpaused).addAll(lossesOf(gaps));
+                if (!isPaused) {
+                    markers.addAll(lossesOf(markersBefore(gaps)));
+                }
             });
         }
     }
@@ -88,7 +97,7 @@ final class LostOffsets {
         readable.forEach(loss -> print("would give up ", loss));
         paused.forEach(loss -> print("would give up ", loss));
         if (guard != null) {
-            guard.requireNoSkips(readable);
+            guard.requireNoSkips(withMarkers(readable));
             guard.requireNoSkipsWhilePaused(paused);
         }
         if (!readable.isEmpty() || !paused.isEmpty()) {
@@ -103,7 +112,7 @@ final class LostOffsets {
     void beforeRepair() {
         if (guard != null) {
             guard.requireNoSkipsWhilePaused(paused);
-            guard.requireNoSkips(toBeLocked);
+            guard.requireNoSkips(withMarkers(toBeLocked));
             pass(guard, inUse);
         }
     }
@@ -116,8 +125,8 @@ final class LostOffsets {
     }
 
     private void pass(GroupGuard groups, List<Loss> losses) {
-        groups.moveStoppedGroups(losses);
-        groups.requirePassed(losses);
+        groups.moveStoppedGroups(withMarkers(losses));
+        groups.requirePassed(withMarkers(losses));
         passed.addAll(losses);
     }
 
@@ -159,22 +168,34 @@ final class LostOffsets {
             return List.of();
         }
         List<GivenUp> gaps = new ArrayList<>();
-        checker.checkPartitions(scope, findings -> {
+        checker.checkEach(scope, partition -> {
+            List<Finding> findings = partition.findings();
             List<Finding> retired = findings.stream()
                     .filter(finding -> finding.cause() == FindingCause.ROW_WITHOUT_OBJECT && policy.retires(finding))
                     .toList();
             retired.forEach(finding -> examinedRows.add(finding.identity()));
-            if (guard == null && !retired.isEmpty() && scope.mode() == CatalogueMode.IN_USE) {
-                throw retired.get(0)
-                        .toRefusal("To give up this segment, the command must ask its leader and look at the consumer"
-                                + " groups, so add --bootstrap-server. Nothing was changed");
+            if (!retired.isEmpty() && scope.mode() == CatalogueMode.IN_USE) {
+                requireLeader(partition, retired.get(0));
             }
             RangeSet<Long> ofRetired = offsets(retired, all -> true);
-            for (Finding gap : givenUp(findings, ofRetired)) {
+            boolean hasLeader =
+                    partition.omissions().stream().noneMatch(omission -> omission.what() == Unexamined.PARTITIONS);
+            for (Finding gap : hasLeader ? givenUp(findings, ofRetired) : List.<Finding>of()) {
                 gaps.add(new GivenUp(gapOf(gap), ofRetired.intersects(GapRules.offsetsOf(gap))));
             }
         });
         return guard == null ? List.of() : gaps;
+    }
+
+    /** Without the leader's offsets, a lost segment at either end of the log would not even show as a gap. */
+    private void requireLeader(CheckedPartition partition, Finding lost) {
+        String need = "To give up this segment, the command must ask its leader and look at the consumer groups, ";
+        if (guard == null) {
+            throw lost.toRefusal(need + "so add --bootstrap-server. Nothing was changed");
+        }
+        partition.omissions().stream().findAny().ifPresent(omission -> {
+            throw lost.toRefusal(need + "but " + omission.reason() + ". Nothing was changed");
+        });
     }
 
     /** Returns those of a partition's gaps that the operator gives up. */
@@ -222,8 +243,7 @@ final class LostOffsets {
     /** A leader may serve a gap that has no row, for example in a topic that was once compacted. Groups get past it. */
     private boolean isConfirmed(GivenUp givenUp) {
         Coverage.Gap gap = givenUp.gap();
-        if (gap.position() == Position.LOCAL
-                || new LeaderConfirmation(brokers(), session.trustsBucket()).isLost(gap, !isPaused(gap))) {
+        if (gap.position() == Position.LOCAL || leaders().isLost(gap, !isPaused(gap))) {
             return true;
         }
         if (givenUp.hasRow()) {
@@ -235,6 +255,26 @@ final class LostOffsets {
     private boolean isPaused(Coverage.Gap gap) {
         PartitionKey key = KafkaMapping.key(checker.clusterId(), gap.partition());
         return !checker.isInUse() || !checker.topics().quarantinesOf(key).isEmpty();
+    }
+
+    private List<Coverage.Gap> markersBefore(List<Coverage.Gap> gaps) {
+        return gaps.stream()
+                .filter(gap -> gap.position() != Position.LOCAL)
+                .map(gap -> new Coverage.Gap(
+                        gap.partition(), leaders().startOfMarkersBefore(gap), gap.start(), gap.position()))
+                .filter(before -> before.start() < before.end())
+                .toList();
+    }
+
+    private List<Loss> withMarkers(List<Loss> losses) {
+        Stream<Loss> adjacent = markers.stream()
+                .filter(before -> losses.stream()
+                        .anyMatch(loss -> loss.partition().equals(before.partition()) && loss.start() == before.end()));
+        return Stream.concat(losses.stream(), adjacent).toList();
+    }
+
+    private LeaderConfirmation leaders() {
+        return new LeaderConfirmation(brokers(), session.trustsBucket());
     }
 
     private Brokers brokers() {

@@ -70,6 +70,21 @@ final class GroupsFirstTest extends TieredCluster {
     }
 
     @Test
+    void aGroupThatOnlyLacksTransactionMarkersHasReachedTheSegment() {
+        row(lost);
+        shell.brokers.fetchResults = offset -> offset >= 100
+                ? FetchProbe.Result.UNREADABLE
+                : offset >= 98 ? FetchProbe.Result.MARKER : FetchProbe.Result.SERVED;
+        groups.commit("streams", PARTITION, 98);
+        groups.commit("nightly", PARTITION, 97);
+
+        repair(RETIRE).exits(1);
+
+        assertThat(groups.offset("streams", PARTITION)).isEqualTo(200);
+        assertThat(groups.offset("nightly", PARTITION)).isEqualTo(97);
+    }
+
+    @Test
     void withoutAnOptionForThisTopicNoGroupIsMoved() {
         row(lost);
         groups.commit("billing", PARTITION, 100);

@@ -39,6 +39,8 @@ public record FetchProbe(Result result, String detail) {
     public enum Result {
         /** The leader has returned records. */
         SERVED,
+        /** The leader has returned a transaction's marker, which applications never see. */
+        MARKER,
         /** The leader has no segment for the offset, or its storage plugin has failed to read that segment. */
         UNREADABLE,
         /** The answer proves neither. */
@@ -83,6 +85,17 @@ public record FetchProbe(Result result, String detail) {
                 NetworkClientUtils.sendAndReceive(client, request, Time.SYSTEM).responseBody();
     }
 
+    /** Whether the leader has read the offset. */
+    public boolean isServed() {
+        return result == Result.SERVED || result == Result.MARKER;
+    }
+
+    private static FetchProbe served(FetchResponseData.PartitionData answer) {
+        var batches = FetchResponse.recordsOrFail(answer).batchIterator();
+        boolean isMarker = batches.hasNext() && batches.next().isControlBatch();
+        return new FetchProbe(isMarker ? Result.MARKER : Result.SERVED, "the leader returns records");
+    }
+
     /** Returns empty if the leader has sent neither records nor an error. */
     private static Optional<FetchProbe> interpret(FetchResponse response) {
         FetchResponseData.PartitionData answer = response.data().responses().stream()
@@ -95,10 +108,7 @@ public record FetchProbe(Result result, String detail) {
         Errors error = Errors.forCode(answer.errorCode());
         String detail = "the leader answers with " + error;
         return switch (error) {
-            case NONE ->
-                FetchResponse.recordsSize(answer) > 0
-                        ? Optional.of(new FetchProbe(Result.SERVED, "the leader returns records"))
-                        : Optional.empty();
+            case NONE -> FetchResponse.recordsSize(answer) > 0 ? Optional.of(served(answer)) : Optional.empty();
             case OFFSET_OUT_OF_RANGE, UNKNOWN_SERVER_ERROR -> Optional.of(new FetchProbe(Result.UNREADABLE, detail));
             case TOPIC_AUTHORIZATION_FAILED ->
                 Optional.of(new FetchProbe(Result.UNKNOWN, "this login lacks Read on the topic. " + Acls.ADVICE));
