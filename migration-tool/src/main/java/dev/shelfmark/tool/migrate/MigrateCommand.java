@@ -153,16 +153,9 @@ public final class MigrateCommand extends ToolCommand {
 
     private @Nullable BucketComparison openBucket() {
         return BucketOptions.inFile(command)
-                .map(bucket -> new BucketComparison(bucket.checkingBrokersFile(this::requireTrusted), context()))
+                .map(bucket -> new BucketComparison(
+                        bucket.checkingBrokersFile(TrustedFiles.of(context())::requireForBucket), context()))
                 .orElse(null);
-    }
-
-    /** A broker's file that describes the bucket decides where the operator's credentials for the bucket are sent. */
-    private void requireTrusted(Path brokersFile) {
-        TrustedFiles.of(context()).objectionToBrokersFile(brokersFile).ifPresent(distrust -> {
-            throw CommandException.usage("the bucket's settings in " + brokersFile + " were not used, because "
-                    + distrust + ". Set 'bucket' to the bucket's address instead (docs/reference/bucket.md)");
-        });
     }
 
     private List<BrokerFile> readBrokerFiles(Migration run) {
@@ -185,6 +178,9 @@ public final class MigrateCommand extends ToolCommand {
                 .noneMatch(each -> each.kind() == Obstacle.Kind.WRONG_STATE || Preflight.preventsReading(each));
         if (mayRead && run.kafka.hasMetadataTopic()) {
             HiddenTopics.search(run).ifPresent(found::add);
+        }
+        if (mayRead && !importOnly) {
+            new ReplicaGuard(run).asWarning().ifPresent(found::add);
         }
         boolean storeAnswers = found.stream().noneMatch(obstacle -> obstacle.kind() == Obstacle.Kind.STORE_UNUSABLE);
         if (storeAnswers) {

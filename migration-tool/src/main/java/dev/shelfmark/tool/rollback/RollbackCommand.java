@@ -8,6 +8,7 @@ import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.migrate.brokerfile.TrustedFiles;
 import dev.shelfmark.tool.migrate.preflight.Preflight;
 import dev.shelfmark.tool.migrate.preflight.TopicManagers;
 import dev.shelfmark.tool.migrate.run.CheckResult;
@@ -87,7 +88,9 @@ public final class RollbackCommand extends ToolCommand {
                         .or(() -> ExpectedPartitions.of(kafka))
                         .ifPresent(this::useExpectedPartitions);
             }
-            LossCheck losses = new LossCheck(run, BucketOptions.inFile(command), acceptsLoss);
+            Optional<BucketOptions> bucket = BucketOptions.inFile(command)
+                    .map(named -> named.checkingBrokersFile(TrustedFiles.of(context())::requireForBucket));
+            LossCheck losses = new LossCheck(run, bucket, acceptsLoss);
             if (options.dryRun) {
                 exitWith(CheckResult.print(findObstacles(run, losses), run, out()));
                 return;

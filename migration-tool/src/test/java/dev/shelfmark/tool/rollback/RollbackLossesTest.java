@@ -13,6 +13,7 @@ import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell.Result;
 import dev.shelfmark.tool.check.AivenObjects;
 import dev.shelfmark.tool.migrate.MigratingCluster;
+import dev.shelfmark.tool.migrate.brokerfile.TrustedFilesTest;
 import dev.shelfmark.tool.migrate.importer.EventDecoder;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
@@ -270,6 +271,22 @@ class RollbackLossesTest extends MigratingCluster {
 
         rollback().exits(0);
 
+        assertThat(liveRows()).hasSize(6);
+    }
+
+    @Test
+    void aBrokersFileNamesTheBucketOnlyIfNobodyElseCanChangeIt() throws IOException {
+        tierWithSecondCopies();
+        Path file = Files.writeString(bucket.resolveSibling("broker.properties"), """
+                remote.log.storage.manager.class.name=io.aiven.kafka.tieredstorage.RemoteStorageManager
+                rsm.config.storage.backend.class=io.aiven.kafka.tieredstorage.storage.filesystem.FileSystemStorage
+                rsm.config.storage.root=%s
+                """.formatted(bucket));
+        shell.configure("bucket=" + TrustedFilesTest.chmod(file, "644"));
+        assertThat(rollback("--dry-run").exits(0).err()).contains("would retire 4");
+
+        TrustedFilesTest.chmod(file, "666");
+        assertThat(rollback().exits(0).err()).contains("users other than its owner can change");
         assertThat(liveRows()).hasSize(6);
     }
 

@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.migrate.brokerfile;
 
 import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides whether {@code migrate} may take the bucket's settings from a broker's file, in the manner of sshd's {@code
+ * Decides whether {@code migrate} or {@code rollback} may take the bucket's settings from a broker's file, in the manner of sshd's {@code
  * StrictModes}: nobody but root and the operator may be able to change the file, or any directory on the way to it. The
  * command may run as root, and such a file can tell it to read any file and to send credentials to any address.
  *
@@ -38,6 +39,14 @@ public record TrustedFiles(Set<String> users) {
     public static TrustedFiles of(ToolContext context) {
         String caller = context.environment().getOrDefault("SUDO_USER", "root");
         return new TrustedFiles(Set.copyOf(List.of("root", System.getProperty("user.name", "root"), caller)));
+    }
+
+    /** A broker's file that describes the bucket decides where the operator's credentials for the bucket are sent. */
+    public void requireForBucket(Path brokersFile) {
+        objectionToBrokersFile(brokersFile).ifPresent(distrust -> {
+            throw CommandException.usage("the bucket's settings in " + brokersFile + " were not used, because "
+                    + distrust + ". Set 'bucket' to the bucket's address instead (docs/reference/bucket.md)");
+        });
     }
 
     /** Says who else can change a broker's file, or a file in one of its placeholders. */

@@ -42,6 +42,7 @@ public record Obstacle(Kind kind, Severity severity, String problem, String cure
         HIDDEN_OFFSETS,
         SECOND_COPIES,
         EXPIRED_ROWS,
+        LATE_REPLICAS,
         PARTITION_WITHOUT_LEADER,
         BROKER_DOWN,
         NOT_IN_BRIDGE_MODE,

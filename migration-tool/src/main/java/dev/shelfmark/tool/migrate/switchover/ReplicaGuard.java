@@ -2,6 +2,7 @@ package dev.shelfmark.tool.migrate.switchover;
 
 import dev.shelfmark.tool.migrate.run.Migration;
 import dev.shelfmark.tool.migrate.run.MigrationOptions;
+import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.tool.migrate.shared.Obstacles;
 import dev.shelfmark.tool.support.cluster.ReplicaSurvey;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -22,9 +23,10 @@ public final class ReplicaGuard {
      *
      * @param steps whole sentences, which may end in a line break and a command
      */
-    record Objection(String problem, List<String> steps) {
-        String onOneLine() {
-            return problem + ". " + String.join(" ", steps).replaceAll("\n(.*)", " '$1'");
+    private record Objection(String problem, List<String> steps) {
+        Obstacle asWarning() {
+            String cure = String.join(" ", steps).replaceAll("\n(.*)", " '$1'").replaceFirst("[.]$", "");
+            return Obstacle.warning(Obstacle.Kind.LATE_REPLICAS, problem, cure);
         }
     }
 
@@ -47,8 +49,13 @@ public final class ReplicaGuard {
         });
     }
 
+    /** Returns what speaks against a restart. It is only a warning, because a migration waits for the cure. */
+    public Optional<Obstacle> asWarning() {
+        return look().map(Objection::asWarning);
+    }
+
     /** Asks all replicas of the tiered topics. A broker that is declared absent cannot be elected, so it need not answer. */
-    Optional<Objection> look() {
+    private Optional<Objection> look() {
         List<String> tiered = run.kafka.topics().values().stream()
                 .filter(TopicInfo::tiered)
                 .map(TopicInfo::name)

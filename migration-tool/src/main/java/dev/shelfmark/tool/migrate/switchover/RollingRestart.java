@@ -4,6 +4,7 @@ import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.TopicManagerStatus;
 import dev.shelfmark.tool.migrate.run.Migration;
 import dev.shelfmark.tool.migrate.shared.BrokerInstructions;
+import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.util.ArrayList;
@@ -179,9 +180,9 @@ final class RollingRestart {
             return "wait for " + (waiting.size() == 1 ? "broker " : "brokers ") + list(waiting)
                     + " before you restart another broker";
         }
-        Optional<ReplicaGuard.Objection> late = replicas.look();
+        Optional<Obstacle> late = replicas.asWarning();
         if (late.isPresent()) {
-            return "do not restart any broker, because " + late.get().onOneLine();
+            return "do not restart any broker, because " + late.get().text();
         }
         if (!with(Condition.UNKNOWN, statuses).isEmpty()) {
             return "restart the next broker with the plugin only if all restarted brokers are healthy. A broker"

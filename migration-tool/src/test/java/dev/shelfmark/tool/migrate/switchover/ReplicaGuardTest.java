@@ -50,6 +50,12 @@ class ReplicaGuardTest extends MigratingCluster {
     }
 
     @Test
+    void theDryRunOfAMigrationWarnsOfIt() {
+        assertThat(migrate("--dry-run", "--output=json").exits(0).values("kind"))
+                .contains("LATE_REPLICAS");
+    }
+
+    @Test
     void migrateGoesOnIfThePartitionIsAccepted() {
         assertThat(adviceWhileBroker3LacksThePlugin("--accept-late-replicas", late.toString()))
                 .singleElement()
