@@ -94,7 +94,9 @@ final class AuditViewsTest {
                 assertThat(asAuditor(database, from + " where " + current))
                         .containsExactlyInAnyOrder("READY", "DRAINING_TO_BRIDGED");
             }
-            for (String named : List.of("cluster_id = 'READY'", "topic like 'REA%'")) {
+            String id = asAuditor(database, "select topic_id from shelfmark_audit.topics where topic = 'READY'")
+                    .get(0);
+            for (String named : List.of("cluster_id = 'READY'", "topic like 'REA%'", "topic_id = '" + id + "'")) {
                 assertThat(asAuditor(database, from + " where " + named)).containsExactly("READY");
             }
             assertThat(asAuditor(database, "set shelfmark.show_outdated = on", from + " where not source_of_truth"))

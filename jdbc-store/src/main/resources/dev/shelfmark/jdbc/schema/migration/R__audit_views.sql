@@ -104,7 +104,9 @@ from cluster;
 comment on view clusters is 'One row per Kafka cluster. Unless source_of_truth is true, the cluster''s brokers do not use the catalogue, so its rows may be out of date, and the other views fail for them. changed_at is the last change of this row.';
 
 -- The other views compute source_of_truth from an array rather than by a join with clusters, so that it is a condition
--- on topic_partition alone, whatever the plan. They repeat it, because a view for it would need privileges of its own.
+-- on topic_partition alone, whatever the plan. They repeat the subquery p, because a view for it would be published too.
+-- Its "order by" keeps PostgreSQL from merging it into the rest, so that a topic's id is formatted once for each
+-- partition instead of once for each row. A query's conditions on its columns are still pushed into it.
 --
 -- While a partition has the deletion mark (deletion = 3), all its live segments count as DELETE_SEGMENT_STARTED. See
 -- DeletionMark.
@@ -114,7 +116,7 @@ comment on view clusters is 'One row per Kafka cluster. Unless source_of_truth i
 create or replace view segments as
 select p.cluster_id,
        p.topic_name as topic,
-       textual_id(p.topic_id) as topic_id,
+       p.topic_id_text as topic_id,
        p.partition,
        textual_id(s.segment_id) as segment_id,
        s.start_offset,
@@ -132,8 +134,11 @@ select p.cluster_id,
        s.finished_version,
        s.deleted_at,
        p.source_of_truth
-from (select *, cluster_id = any (array(select cluster_id from clusters where source_of_truth)) as source_of_truth
-      from topic_partition) p
+from (select *, textual_id(topic_id) as topic_id_text,
+             cluster_id = any (array(select cluster_id from clusters where source_of_truth)) as source_of_truth
+      from topic_partition
+      where cluster_id = any (array(select cluster_id from clusters where source_of_truth)) or allow_outdated(cluster_id)
+      order by partition_id) p
 cross join lateral (
   select *, 'COPY_SEGMENT_FINISHED' as state_name
   from segment
@@ -150,8 +155,7 @@ cross join lateral (
   select *, 'DELETE_SEGMENT_FINISHED'
   from segment
   where partition_id = p.partition_id and deleted_at is not null
-) s
-where p.source_of_truth or allow_outdated(p.cluster_id);
+) s;
 comment on view segments is 'One row per segment, including deleted segments until they are purged. changed_at comes from the broker''s clock, and deleted_at from the database''s.';
 
 create or replace view partitions as
@@ -201,7 +205,7 @@ comment on view topics is 'One row per topic id, with totals for its finished se
 create or replace view epoch_coverage as
 select p.cluster_id,
        p.topic_name as topic,
-       textual_id(p.topic_id) as topic_id,
+       p.topic_id_text as topic_id,
        p.partition,
        e.leader_epoch,
        e.start_offset,
@@ -211,12 +215,15 @@ select p.cluster_id,
        s.finished_version,
        h.highest_offset,
        p.source_of_truth
-from (select *, cluster_id = any (array(select cluster_id from clusters where source_of_truth)) as source_of_truth
-      from topic_partition) p
+from (select *, textual_id(topic_id) as topic_id_text,
+             cluster_id = any (array(select cluster_id from clusters where source_of_truth)) as source_of_truth
+      from topic_partition
+      where cluster_id = any (array(select cluster_id from clusters where source_of_truth)) or allow_outdated(cluster_id)
+      order by partition_id) p
 join segment s on s.partition_id = p.partition_id
 cross join lateral epoch_ranges(s.leader_epochs, s.epoch_start_offsets, s.end_offset) e
 left join epoch_highest_offset h on h.partition_id = p.partition_id and h.leader_epoch = e.leader_epoch and h.highest_offset <> -2
-where s.deleted_at is null and (p.source_of_truth or allow_outdated(p.cluster_id));
+where s.deleted_at is null;
 comment on view epoch_coverage is 'One row per live segment and leader epoch, with the offsets that the segment holds in that epoch. highest_offset is the highest offset tiered in the epoch. It survives retention, but is null if no upload has finished, or if the offset was withdrawn because the topic was deleted or its tiering was turned off.';
 
 -- Each half of the union has its own join with topic_partition. PostgreSQL would not push a single join down into the
@@ -224,7 +231,7 @@ comment on view epoch_coverage is 'One row per live segment and leader epoch, wi
 create or replace view history as
 select c.cluster_id,
        c.topic_name as topic,
-       textual_id(c.topic_id) as topic_id,
+       c.topic_id_text as topic_id,
        c.partition,
        c.version,
        c.recorded_at,
@@ -239,21 +246,27 @@ select c.cluster_id,
        s.size_in_bytes,
        c.source_of_truth
 from (
-  select p.cluster_id, p.topic_name, p.topic_id, p.partition, o.partition_id, o.version, o.recorded_at, o.event_timestamp_ms,
+  select p.cluster_id, p.topic_name, p.topic_id_text, p.partition, o.partition_id, o.version, o.recorded_at, o.event_timestamp_ms,
          o.segment_id, o.broker_id, o.from_state, o.to_state, o.reason, p.source_of_truth
-  from (select *, cluster_id = any (array(select cluster_id from clusters where source_of_truth)) as source_of_truth
-        from topic_partition) p
+  from (select *, textual_id(topic_id) as topic_id_text,
+               cluster_id = any (array(select cluster_id from clusters where source_of_truth)) as source_of_truth
+        from topic_partition
+        where cluster_id = any (array(select cluster_id from clusters where source_of_truth)) or allow_outdated(cluster_id)
+        order by partition_id) p
   join state_change o on o.partition_id = p.partition_id
-  where o.expires_at > now() and (p.source_of_truth or allow_outdated(p.cluster_id))
+  where o.expires_at > now()
   union all
-  select p.cluster_id, p.topic_name, p.topic_id, p.partition, g.partition_id, e.version, g.recorded_at, e.event_timestamp_ms,
+  select p.cluster_id, p.topic_name, p.topic_id_text, p.partition, g.partition_id, e.version, g.recorded_at, e.event_timestamp_ms,
          e.segment_id, e.broker_id, e.from_state, e.to_state, e.reason, p.source_of_truth
-  from (select *, cluster_id = any (array(select cluster_id from clusters where source_of_truth)) as source_of_truth
-        from topic_partition) p
+  from (select *, textual_id(topic_id) as topic_id_text,
+               cluster_id = any (array(select cluster_id from clusters where source_of_truth)) as source_of_truth
+        from topic_partition
+        where cluster_id = any (array(select cluster_id from clusters where source_of_truth)) or allow_outdated(cluster_id)
+        order by partition_id) p
   join state_change_group g on g.partition_id = p.partition_id
   cross join unnest(g.versions, g.event_timestamps_ms, g.segment_ids, g.broker_ids, g.from_states, g.to_states, g.reasons)
     as e (version, event_timestamp_ms, segment_id, broker_id, from_state, to_state, reason)
-  where g.expires_at > now() and (p.source_of_truth or allow_outdated(p.cluster_id))
+  where g.expires_at > now()
 ) c
 left join segment s on s.partition_id = c.partition_id and s.segment_id = c.segment_id;
 comment on view history is 'One row per state change that has not expired yet. Sort a partition''s changes by version. recorded_at comes from the database''s clock, and changed_at from the broker''s. The offsets and the size are null once the segment''s row has been purged.';
