@@ -18,6 +18,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -94,6 +95,28 @@ public final class Bench implements Callable<Integer> {
                             + " --size deleted segments. Ends with the heap. With --shape wide, only reads 4,000 small partitions without history.")
     private boolean restart;
 
+    @Option(
+            names = "--audit",
+            description =
+                    "Measures the audit guide's queries, the audit API and the reading commands instead, each beside plain"
+                            + " SQL: at a tenth of --size and at --size, in many small and in a few deep partitions, or only in the"
+                            + " --shape wide or deep. Needs psql, but no broker.")
+    private boolean audit;
+
+    @Option(
+            names = "--targets",
+            description =
+                    "Measures everything that has a target instead: what --audit does, the import beside Kafka's replay,"
+                            + " and a restart without history.")
+    private boolean targets;
+
+    @Option(
+            names = "--rounds",
+            defaultValue = "3",
+            description =
+                    "How often --audit, --restart and --targets measure each side, in turn. Default: ${DEFAULT-VALUE}.")
+    private int rounds;
+
     @Option(names = "--commands", description = "Measures 'repair' and 'check --read-data' instead.")
     private boolean commands;
 
@@ -134,7 +157,6 @@ public final class Bench implements Callable<Integer> {
         static final Series ONCE = new Series(1, 100_000, 5, 5_000);
         static final Series READS_ONLY = new Series(1, 100_000, 0, 0);
         static final Series STARTS = new Series(3, 0, 0, 0);
-        static final Series ONE_START = new Series(1, 0, 0, 0);
         static final Series QUICK = new Series(1, 5_000, 1, 200);
     }
 
@@ -156,23 +178,7 @@ public final class Bench implements Callable<Integer> {
         checkOptions();
         Path directory = Files.createTempDirectory("shelfmark-bench-");
         try {
-            if (fleet) {
-                Fleet.measure(fleetSize(), directory, results);
-            } else if (monitor) {
-                LoadedCatalogue loaded = loadedCatalogue();
-                new Monitoring(loaded.partitions(), loaded.depth())
-                        .measure(directory, Duration.ofSeconds(quick ? 5 : 40), results);
-            } else if (commands) {
-                measureCommands(directory);
-            } else if (restart) {
-                measureRestarts(directory);
-            } else if (shape == Shape.LOADED) {
-                LoadedMeasurement.measure(loadedCatalogue(), directory, results);
-            } else if (shape != null) {
-                compare(shape, shape.layout(quick ? QUICK_SIZE : size), series(), directory, results);
-            } else {
-                measureAll(directory);
-            }
+            measureChosen(directory);
         } finally {
             FileTrees.delete(directory);
         }
@@ -182,7 +188,38 @@ public final class Bench implements Callable<Integer> {
         return 0;
     }
 
+    private void measureChosen(Path directory) throws Exception {
+        if (audit) {
+            measureAudits(directory);
+        } else if (targets) {
+            measureTargets(directory);
+        } else if (fleet) {
+            Fleet.measure(fleetSize(), directory, results);
+        } else if (monitor) {
+            LoadedCatalogue loaded = loadedCatalogue();
+            new Monitoring(loaded.partitions(), loaded.depth())
+                    .measure(directory, Duration.ofSeconds(quick ? 5 : 40), results);
+        } else if (commands) {
+            measureCommands(directory);
+        } else if (restart) {
+            measureRestarts(directory);
+        } else if (shape == Shape.LOADED) {
+            LoadedMeasurement.measure(loadedCatalogue(), directory, results);
+        } else if (shape != null) {
+            compare(shape.layout(quick ? QUICK_SIZE : size), series(), directory, results);
+        } else {
+            measureAll(directory);
+        }
+    }
+
     private void checkOptions() {
+        if (rounds < 1) {
+            throw new ParameterException(spec.commandLine(), "--rounds must be at least 1");
+        }
+        if ((audit || targets) && (shape == Shape.STANDARD || shape == Shape.LOADED)) {
+            throw new ParameterException(
+                    spec.commandLine(), "--audit and --targets take no --shape other than wide or deep");
+        }
         if (size < MIN_SIZE) {
             throw new ParameterException(spec.commandLine(), "--size must be at least " + MIN_SIZE);
         }
@@ -219,7 +256,7 @@ public final class Bench implements Callable<Integer> {
     }
 
     private void measureAll(Path directory) throws Exception {
-        compare(Shape.STANDARD, Shape.STANDARD.layout(quick ? QUICK_SIZE : size), series(), directory, results);
+        compare(Shape.STANDARD.layout(quick ? QUICK_SIZE : size), series(), directory, results);
         if (quick) {
             measureCommands(directory);
             return;
@@ -227,12 +264,31 @@ public final class Bench implements Callable<Integer> {
         for (Shape other : List.of(Shape.WIDE, Shape.DEEP)) {
             Layout layout = other.layout(size / 10);
             String heading = other + ", " + layout.partitions() + " x " + layout.live();
-            compare(other, layout, Series.STARTS, directory, results.under(heading));
+            compare(layout, Series.STARTS, directory, results.under(heading));
         }
     }
 
+    private void measureAudits(Path directory) throws IOException, SQLException {
+        if (quick) {
+            AuditMeasurement.measure(AuditedCatalogue.of(Shape.WIDE, QUICK_SIZE), 1, directory, results);
+            return;
+        }
+        for (Shape each : shape == null ? List.of(Shape.WIDE, Shape.DEEP) : List.of(shape)) {
+            for (int segments : List.of(size / 10, size)) {
+                AuditMeasurement.measure(AuditedCatalogue.of(each, segments), rounds, directory, results);
+            }
+        }
+    }
+
+    private void measureTargets(Path directory) throws IOException, SQLException {
+        measureAudits(directory);
+        Layout layout = Shape.STANDARD.layout(quick ? QUICK_SIZE : size);
+        int times = quick ? 1 : rounds;
+        compare(layout, new Series(times, 0, 0, 0), directory, results.under(layout.liveSegments() + " live"));
+        (quick ? new Restart(10, 5, 0) : new Restart(400, 20, 0)).measure(times, results);
+    }
+
     private void measureRestarts(Path directory) throws IOException {
-        int rounds = readsOnly ? 1 : 3;
         if (quick) {
             new Restart(10, 5, QUICK_SIZE).measure(1, results);
         } else if (shape == Shape.WIDE) {
@@ -243,9 +299,8 @@ public final class Bench implements Callable<Integer> {
                 new Restart(400, 20, deleted).measure(rounds, results);
             }
             compare(
-                    Shape.STANDARD,
                     Shape.STANDARD.layout(usual),
-                    Series.ONE_START,
+                    new Series(rounds, 0, 0, 0),
                     directory,
                     results.under(usual + " live"));
         }
@@ -260,7 +315,7 @@ public final class Bench implements Callable<Integer> {
     }
 
     /** Measures both managers on one catalogue, with a metadata topic and a database of its own. */
-    private void compare(Shape spread, Layout layout, Series series, Path parent, Results into) throws IOException {
+    private void compare(Layout layout, Series series, Path parent, Results into) throws IOException {
         Path directory = Files.createTempDirectory(parent, "shape-");
         try (JdbcCatalogue database = JdbcCatalogue.start();
                 TestCluster kafka = TestCluster.builder()
@@ -268,17 +323,17 @@ public final class Bench implements Callable<Integer> {
                         // The measurements run in other brokers.
                         .brokerConfig("remote.log.storage.system.enable", "false")
                         .start()) {
-            fillTopic(kafka, layout, into);
-            importInto(database, kafka, directory, into);
-            if (spread == Shape.WIDE && series.equals(Series.THOROUGH)) {
-                Audits.measure(database, layout, directory, into);
-            }
-            for (int round = 1; round <= series.rounds(); round++) {
-                step("measure Kafka's own manager, round " + round);
-                measure(layout, series, directory, kafkasDefault(kafka), into::kafka);
-                step("measure Shelfmark, round " + round);
-                measure(layout, series, directory, shelfmark(database, kafka, layout), into::shelfmark);
-            }
+            BrokerWatch.during(kafka.broker(1), () -> {
+                fillTopic(kafka, layout, into);
+                fillCatalogue(database, kafka, directory, into);
+                for (int round = 1; round <= series.rounds(); round++) {
+                    step("measure Kafka's own manager, round " + round);
+                    measure(layout, series, directory, kafkasDefault(kafka), into::kafka);
+                    step("measure Shelfmark, round " + round);
+                    measureImport(database, kafka, directory, into);
+                    measure(layout, series, directory, shelfmark(database, kafka, layout), into::shelfmark);
+                }
+            });
         }
     }
 
@@ -312,22 +367,14 @@ public final class Bench implements Callable<Integer> {
                 .sum();
     }
 
-    /** Runs {@code shelfmark migrate --import-only}, which also fills the catalogue for what follows. */
-    private void importInto(JdbcCatalogue database, TestCluster kafka, Path directory, Results into)
-            throws IOException {
+    /** This import is not timed. It warms up the broker and the database for both sides. */
+    private static void fillCatalogue(JdbcCatalogue database, TestCluster kafka, Path directory, Results into) {
         step("import them");
-        Path collections = directory.resolve("import.gc");
-        ShelfmarkCommand command = ShelfmarkCommand.in(directory, database.ownerSettings(), kafka.bootstrapServers())
-                .asInProduction("-Xlog:gc:file=" + collections + ":none:filecount=0");
-        long begin = System.nanoTime();
-        ShelfmarkCommand.Run run = command.start("migrate", "--import-only").awaitOutput("comparing the catalogue");
-        long imported = System.nanoTime();
-        into.shelfmark(ManagerMeasurement.IMPORT_ROW, (imported - begin) / 1e9);
-        Matcher collection = COLLECTION.matcher(Files.readString(collections));
-        run.await(LIMIT).exits(0);
-        into.shelfmark("comparison after the import, s", (System.nanoTime() - imported) / 1e9);
-        IntStream heaps = collection.results().mapToInt(found -> Integer.parseInt(found.group(1)));
-        into.shelfmark("heap of the import, MiB", heaps.max().orElse(0));
+        ShelfmarkCommand.in(directory, database.ownerSettings(), kafka.bootstrapServers())
+                .asInProduction("")
+                .start("migrate", "--import-only")
+                .await(LIMIT)
+                .exits(0);
         declareReady(database, kafka);
         into.shelfmark(
                 "disk per segment, bytes",
@@ -335,6 +382,27 @@ public final class Bench implements Callable<Integer> {
                         .number(
                                 JdbcCatalogue.DATABASE,
                                 "select pg_total_relation_size('shelfmark.segment')::float8 / count(*) from shelfmark.segment"));
+    }
+
+    /** Times {@code shelfmark migrate --import-only} into an empty catalogue of its own. */
+    private static void measureImport(JdbcCatalogue database, TestCluster kafka, Path directory, Results into)
+            throws IOException {
+        String empty = "imported";
+        database.addEmpty(empty);
+        Path collections = directory.resolve("import.gc");
+        ShelfmarkCommand command = ShelfmarkCommand.in(
+                        directory, database.ownerSettings(empty), kafka.bootstrapServers())
+                .asInProduction("-Xlog:gc:file=" + collections + ":none:filecount=0");
+        long begin = System.nanoTime();
+        ShelfmarkCommand.Run run = command.start("migrate", "--import-only").awaitOutput("comparing the catalogue");
+        long imported = System.nanoTime();
+        Matcher collection = COLLECTION.matcher(Files.readString(collections));
+        run.await(LIMIT).exits(0);
+        into.shelfmark(ManagerMeasurement.COMPARED_IMPORT_ROW, (System.nanoTime() - begin) / 1e9);
+        into.shelfmark(ManagerMeasurement.IMPORT_ROW, (imported - begin) / 1e9);
+        IntStream heaps = collection.results().mapToInt(found -> Integer.parseInt(found.group(1)));
+        into.shelfmark("heap of the import, MiB", heaps.max().orElse(0));
+        database.server().dropDatabase(empty);
     }
 
     /** Lets the plugin use an imported catalogue without a cutover, which would lock Kafka's own manager out. */

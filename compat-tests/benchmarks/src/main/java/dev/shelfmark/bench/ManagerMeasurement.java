@@ -54,6 +54,8 @@ final class ManagerMeasurement {
     /** The row in which Shelfmark's import stands beside the time that Kafka's own manager needs to read the same topic. */
     static final String IMPORT_ROW = "import, beside Kafka's replay, s";
 
+    static final String COMPARED_IMPORT_ROW = "import and comparison, beside Kafka's replay, s";
+
     /** How many uploads are reported together before a deletion. */
     private static final int UPLOADS_AT_ONCE = 500;
 
@@ -114,7 +116,9 @@ final class ManagerMeasurement {
             });
             add("from opening the manager until every partition answers, ms", millisSince(begin));
             if (!settings.containsKey(PLUGIN)) {
-                add(IMPORT_ROW, millisSince(begin) / 1e3);
+                double replaySeconds = millisSince(begin) / 1e3;
+                add(IMPORT_ROW, replaySeconds);
+                add(COMPARED_IMPORT_ROW, replaySeconds);
             }
             runAs(RETENTION_THREAD, () -> beginToLead(manager));
             long held = liveBytes();

@@ -60,12 +60,14 @@ record Monitoring(int partitions, int depth) {
                                 "remote.log.manager.task.interval.ms", "30000",
                                 "log.index.size.max.bytes", "1024"))
                         .startAsNew(database)) {
-            fill(cluster, database);
-            database.server().execute(JdbcCatalogue.DATABASE, "alter role auditor set log_statement = 'all'");
-            ShelfmarkCommand command =
-                    ShelfmarkCommand.in(directory, database.auditorSettings(), cluster.bootstrapServers());
-            countFirstRound(command, database, into);
-            timeRounds(command, directory.resolve("monitor.gc"), interval, database, into);
+            BrokerWatch.during(cluster.broker(1), () -> {
+                fill(cluster, database);
+                database.server().execute(JdbcCatalogue.DATABASE, "alter role auditor set log_statement = 'all'");
+                ShelfmarkCommand command =
+                        ShelfmarkCommand.in(directory, database.auditorSettings(), cluster.bootstrapServers());
+                countFirstRound(command, database, into);
+                timeRounds(command, directory.resolve("monitor.gc"), interval, database, into);
+            });
         }
     }
 

@@ -20,6 +20,7 @@ import java.util.function.ObjDoubleConsumer;
  */
 record Restart(int partitions, int read, int deletedSegments) {
 
+    private static final int MOST_PARTITIONS_IN_A_GIB = 1_000;
     private static final String TASK_INTERVAL = "remote.log.manager.task.interval.ms";
     private static final Map<String, String> KAFKAS_DEFAULT = Map.of(
             "rlmm.config.remote.log.metadata.topic.replication.factor", "1",
@@ -31,18 +32,11 @@ record Restart(int partitions, int read, int deletedSegments) {
         Bench.step("prepare the " + heading);
         try (JdbcCatalogue database = JdbcCatalogue.start();
                 TestCluster cluster = TestCluster.builder()
-                        .asInProduction()
+                        .asInProduction(partitions > MOST_PARTITIONS_IN_A_GIB ? 2048 : 1024)
                         .catalogue(KAFKAS_DEFAULT)
                         .brokerConfig(TASK_INTERVAL, "3000")
                         .start()) {
-            AgedTopic topic = AgedTopic.create(cluster, partitions, deletedSegments / partitions);
-            Bench.step("import the metadata topic");
-            ShelfmarkCommand.in(
-                            cluster.directory().resolve("tool"), database.ownerSettings(), cluster.bootstrapServers())
-                    .asInProduction("")
-                    .start("migrate", "--import-only")
-                    .await(Bench.LIMIT)
-                    .exits(0);
+            AgedTopic topic = BrokerWatch.get(cluster.broker(1), () -> prepare(cluster, database));
             Bench.declareReady(database, cluster);
 
             Map<String, String> shelfmark = database.brokerProperties(Bench.pluginSettings(database));
@@ -54,6 +48,17 @@ record Restart(int partitions, int read, int deletedSegments) {
                 restart(topic, shelfmark, into::shelfmark);
             }
         }
+    }
+
+    private AgedTopic prepare(TestCluster cluster, JdbcCatalogue database) {
+        AgedTopic topic = AgedTopic.create(cluster, partitions, deletedSegments / partitions);
+        Bench.step("import the metadata topic");
+        ShelfmarkCommand.in(cluster.directory().resolve("tool"), database.ownerSettings(), cluster.bootstrapServers())
+                .asInProduction("")
+                .start("migrate", "--import-only")
+                .await(Bench.LIMIT)
+                .exits(0);
+        return topic;
     }
 
     /** A test cluster runs its tasks far more often than a real one, which only the preparation needs. */
@@ -78,8 +83,10 @@ record Restart(int partitions, int read, int deletedSegments) {
                 var tiered = new WaitingConsumer(address, aged.partitions().subList(0, read), aged.tieredOffset())) {
             broker.start();
             long begin = System.nanoTime();
-            into.accept("a local record, s", local.secondsSince(begin));
-            into.accept("a tiered record of each partition, s", tiered.secondsSince(begin));
+            BrokerWatch.during(broker, () -> {
+                into.accept("a local record, s", local.secondsSince(begin));
+                into.accept("a tiered record of each partition, s", tiered.secondsSince(begin));
+            });
         }
     }
 }

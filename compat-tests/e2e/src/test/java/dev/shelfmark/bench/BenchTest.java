@@ -39,6 +39,19 @@ final class BenchTest {
     }
 
     @Test
+    void oneRunMeasuresEverythingThatHasATarget() {
+        assertThat(String.join("\n", rowsOf("--quick", "--targets")))
+                .contains(
+                        "query: How much was uploaded",
+                        "API: history of one segment",
+                        "command: all segments as json, CPU s",
+                        "command: state as csv, CPU s",
+                        "import, beside Kafka's replay",
+                        "import and comparison, beside Kafka's replay",
+                        "0 deleted: a tiered record");
+    }
+
+    @Test
     void theFleetIsMeasured() {
         assertThat(rowsOf("--quick", "--fleet"))
                 .filteredOn(row -> row.contains("fleet, running"))
