@@ -44,6 +44,7 @@ final class Cure {
     private final NewReplicas newReplicas;
     private final LeaderProofs proofs;
     private final Set<TopicPartition> unfinished = new HashSet<>();
+    private final Set<TopicPartition> withdrawn = new HashSet<>();
     private final List<Setback> setbacks = new ArrayList<>();
 
     Cure(Replicas replicas, Partitions partitions, ToolContext context, ProgressDisplay display) {
@@ -78,7 +79,21 @@ final class Cure {
                 throw CommandException.refused("interrupted before the end");
             }
         }
+        forgetUndoneAttempts();
         return setbacks;
+    }
+
+    /** After a failed attempt with a spare broker, a partition may be as it was, and then needs no saved assignment. */
+    private void forgetUndoneAttempts() {
+        if (!withdrawn.isEmpty() && ticker.sleep(PAUSE)) {
+            partitions.forget(partitions.glance(withdrawn).stream()
+                    .filter(partition ->
+                            partition.replicas().equals(partition.saved().replicas())
+                                    && partition.replicas().stream()
+                                            .noneMatch(partition.saved().moved()::contains))
+                    .map(PartitionReplicas::name)
+                    .toList());
+        }
     }
 
     private boolean isBlocked(PartitionReplicas partition) {
@@ -155,11 +170,12 @@ final class Cure {
 
     /** Left alone, a stalled replica would soon catch up as a late one. */
     private void withdraw(PartitionReplicas partition, List<Integer> failed) {
-        List<Integer> others = partition.replicasThat(broker -> !failed.contains(broker));
-        reassigner.reassign(Map.of(partition.name(), others));
-        if (others.equals(partition.saved().replicas())) {
-            partitions.forget(List.of(partition.name()));
+        if (partition.reassignment().adding().isEmpty()) {
+            reassigner.reassign(Map.of(partition.name(), partition.replicasThat(broker -> !failed.contains(broker))));
+        } else {
+            reassigner.cancel(partition.name());
         }
+        withdrawn.add(partition.name());
         stop(Setback.failedJoin(partition, failed.get(0)));
     }
 

@@ -204,7 +204,7 @@ public final class ReplicasCommand implements Callable<Integer> {
 
     private List<String> cancellation(List<PartitionReplicas> endangered) {
         return List.of(
-                "Pause the tool that started the reassignment, and cancel it at once:\n"
+                "Pause the tool that started the reassignment, and cancel it at once with both commands:\n"
                         + commands.cancelReassignments(endangered),
                 "Correct the new replicas' access to the bucket before you repeat the reassignment.",
                 Setback.AGAIN);

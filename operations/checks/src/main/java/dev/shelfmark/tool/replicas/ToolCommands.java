@@ -20,10 +20,12 @@ record ToolCommands(BrokerOptions brokers, ConfigOption config) {
                 + (brokers.isLeftToFile() ? "" : " " + brokers.forKafkasTools());
     }
 
-    /** Kafka 3.9's {@code --cancel} ignores a reassignment that only adds replicas, so we go back to the former ones. */
+    /**
+     * Returns two lines. Kafka 3.9's {@code --cancel} overlooks a reassignment that only adds replicas, so the first line
+     * turns it into one that also removes them.
+     */
     String cancelReassignments(List<PartitionReplicas> partitions) {
-        return "kafka-reassign-partitions.sh " + brokers.forKafkasTools()
-                + " --execute --additional --reassignment-json-file "
+        String tool = "kafka-reassign-partitions.sh " + brokers.forKafkasTools() + " --reassignment-json-file "
                 + file(partitions.stream()
                         .map(partition -> entry(
                                 partition.name(),
@@ -31,6 +33,7 @@ record ToolCommands(BrokerOptions brokers, ConfigOption config) {
                                 partition.replicasThat(broker ->
                                         !partition.reassignment().adding().contains(broker))))
                         .toList());
+        return tool + " --execute --additional\n" + tool + " --cancel --preserve-throttles";
     }
 
     String deleteRecordsBefore(TopicPartition partition, long offset) {

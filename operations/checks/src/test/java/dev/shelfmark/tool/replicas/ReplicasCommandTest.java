@@ -279,7 +279,7 @@ final class ReplicasCommandTest {
         kafka.reassign(Map.of(ORDERS, List.of(4)));
 
         assertThat(cure().exits(1).err())
-                .contains("kafka-reassign-partitions.sh --bootstrap-server broker:9092 --execute --additional")
+                .contains("kafka-reassign-partitions.sh --bootstrap-server broker:9092 ", "--cancel")
                 .containsPattern("\"topic\":\"orders\",\"partition\":0,\"replicas\":\\[[123],[123],[123]]");
 
         assertThat(kafka.notes).isEmpty();

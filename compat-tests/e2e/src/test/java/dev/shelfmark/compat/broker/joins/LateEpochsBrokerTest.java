@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.shelfmark.compat.broker.ShelfmarkCommand;
 import dev.shelfmark.compat.broker.TopicSpec;
+import dev.shelfmark.compat.broker.assumptions.KafkaVersionsBrokerTest;
 import dev.shelfmark.compat.broker.joins.LateEpochsCluster.Log;
 import dev.shelfmark.compat.broker.monitor.Accidents;
 import dev.shelfmark.compat.broker.monitor.RunningMonitor;
@@ -51,8 +52,8 @@ final class LateEpochsBrokerTest {
     }
 
     static Stream<LateEpochsCluster> clusters() {
-        return Stream.of(
-                new LateEpochsCluster("4.4.0", Manager.SHELFMARK), new LateEpochsCluster("3.9.2", Manager.KAFKA));
+        return KafkaVersionsBrokerTest.namedOr("4.4.0,3.9.2")
+                .map(kafka -> new LateEpochsCluster(kafka, kafka.isBefore("4.0") ? Manager.KAFKA : Manager.SHELFMARK));
     }
 
     @BeforeParameterizedClassInvocation

@@ -78,10 +78,9 @@ final class LateEpochsCluster implements AutoCloseable {
         }
     }
 
-    LateEpochsCluster(String version, Manager manager) {
+    LateEpochsCluster(KafkaDistribution kafka, Manager manager) {
         this.manager = manager;
-        this.brokers =
-                new ClusterUnderTest(KafkaDistribution.release(version), "late-epochs", parts -> start(parts, manager));
+        this.brokers = new ClusterUnderTest(kafka, "late-epochs", parts -> start(parts, manager));
     }
 
     private static TestCluster start(ClusterUnderTest parts, Manager manager) {

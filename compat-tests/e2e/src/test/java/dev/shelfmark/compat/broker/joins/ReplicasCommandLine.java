@@ -1,5 +1,7 @@
 package dev.shelfmark.compat.broker.joins;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.shelfmark.compat.broker.Broker;
 import dev.shelfmark.compat.broker.GuideShell;
 import dev.shelfmark.compat.broker.Kafka;
@@ -50,13 +52,16 @@ record ReplicasCommandLine(GuideShell shell, String topics) {
                         .replace("server.properties", "'" + broker.propertiesFile() + "'"));
     }
 
-    /** Returns the first command among the messages that begins with these words. */
+    /** Returns the commands among the messages that begin with these words. */
     static String advised(String messages, String beginning) {
-        return messages.lines()
+        List<String> commands = messages.lines()
                 .map(String::strip)
                 .filter(line -> line.startsWith(beginning))
-                .findFirst()
-                .orElseThrow(() -> new AssertionError("no command begins with " + beginning + " in:\n" + messages));
+                .toList();
+        assertThat(commands)
+                .as("the commands with %s in%n%s", beginning, messages)
+                .isNotEmpty();
+        return String.join("\n", commands);
     }
 
     static List<Integer> replicasOf(TieredTopic topic) {

@@ -20,6 +20,7 @@ import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.NoReassignmentInProgressException;
 import org.apache.kafka.common.errors.RetriableException;
 
 /** Implements {@link Reassigner} with Kafka's admin client and a consumer. */
@@ -63,6 +64,15 @@ final class KafkaReassigner implements Reassigner {
                     .values()
                     .forEach((partition, answer) -> kafka.get("reassign " + partition, answer));
         }
+    }
+
+    @Override
+    public void cancel(TopicPartition partition) {
+        kafka.getUnless(
+                NoReassignmentInProgressException.class,
+                "cancel the reassignment of " + partition,
+                admin.alterPartitionReassignments(Map.of(partition, Optional.empty()))
+                        .all());
     }
 
     @Override

@@ -27,8 +27,14 @@ public interface Reassigner {
 
     Map<TopicPartition, Reassignment> reassignments();
 
-    /** Asks for these lists of replicas, which replace the targets of any reassignments in progress. Does not wait. */
+    /**
+     * Asks for these lists of replicas, and does not wait. A reassignment in progress goes on waiting for the replicas
+     * that it is adding, even if the new list lacks them, so only {@link #cancel} can withdraw those.
+     */
     void reassign(Map<TopicPartition, List<Integer>> replicas);
+
+    /** Removes the replicas that a reassignment is adding. Does nothing if the reassignment has finished. */
+    void cancel(TopicPartition partition);
 
     /** Lets the first replica of each partition lead, provided that it is in sync. */
     void electPreferredLeaders(Set<TopicPartition> partitions);

@@ -65,7 +65,6 @@ public final class MemoryReassigner implements Reassigner {
                     replicas.withoutLog.add(replica);
                 }
             }
-            adding.retainAll(target);
             Set<Integer> removing = Set.copyOf(Sets.difference(Set.copyOf(now.replicas()), Set.copyOf(target)));
             running.put(partition, new Reassignment(Set.copyOf(adding), removing));
             targets.put(partition, target);
@@ -77,6 +76,21 @@ public final class MemoryReassigner implements Reassigner {
             finishIfCaughtUp(partition);
             onChange.run();
         });
+    }
+
+    @Override
+    public void cancel(TopicPartition partition) {
+        Reassignment cancelled = running.get(partition);
+        if (cancelled != null) {
+            running.put(partition, new Reassignment(Set.of(), cancelled.adding()));
+            targets.put(
+                    partition,
+                    assignment(partition).replicas().stream()
+                            .filter(broker -> !cancelled.adding().contains(broker))
+                            .toList());
+            finishIfCaughtUp(partition);
+            onChange.run();
+        }
     }
 
     private void finishIfCaughtUp(TopicPartition partition) {
