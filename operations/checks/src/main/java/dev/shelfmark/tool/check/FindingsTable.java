@@ -8,7 +8,6 @@ import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.check.finding.Outcome;
-import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.console.Column;
 import dev.shelfmark.tool.support.console.Column.Form;
 import dev.shelfmark.tool.support.console.Formats;
@@ -75,6 +74,15 @@ public final class FindingsTable implements AutoCloseable {
             Outcome outcome,
             boolean hasAction,
             @Nullable Finding alone) {}
+
+    /**
+     * The step that comes before giving up offsets with Kafka's own tools. A group waits at a segment that cannot be read, but is
+     * reset as soon as the leader answers that its offset is out of range.
+     */
+    private static final String GROUPS_FIRST =
+            "stop each consumer group once it has read up to the lost offsets, and move it past them. A group that"
+                    + " cannot get that far yet needs auto.offset.reset=none, because by default it would skip to the"
+                    + " end of the log (docs/guides/repair.md#move-consumers-past-a-gap)";
 
     private static final int MAX_RESETS = 20;
 
@@ -199,14 +207,14 @@ public final class FindingsTable implements AutoCloseable {
         rows.close();
         counts.keySet().stream().map(FindingCause::kind).distinct().sorted().forEach(this::explain);
         if (!logStarts.isEmpty()) {
-            messages.line("To give up the offsets that the leaders cannot find, first " + Coverage.GROUPS_FIRST
+            messages.line("To give up the offsets that the leaders cannot find, first " + GROUPS_FIRST
                     + ". Then run the following, which cannot be undone:");
             logStarts.forEach(command -> messages.line("    " + command));
         }
         if (!resets.isEmpty()) {
             messages.line("If a gap cannot be filled, make sure that a real consumer fails there, and look for the"
                     + " missing records on the followers' disks, which this command cannot see. Then "
-                    + Coverage.GROUPS_FIRST
+                    + GROUPS_FIRST
                     + ". These commands move a group (--wide shows all of them):");
             resets.forEach(command -> messages.line("    " + command));
         }

@@ -32,15 +32,6 @@ import org.apache.kafka.common.TopicPartition;
  * because brokers would raise the log start offset permanently, or consumers would skip the records.
  */
 public final class Coverage {
-    /**
-     * The step that comes before any advice to give up offsets. A group waits at a segment that cannot be read, but is
-     * reset as soon as the leader answers that its offset is out of range.
-     */
-    public static final String GROUPS_FIRST =
-            "stop each consumer group once it has read up to the lost offsets, and move it past them. A group that"
-                    + " cannot get that far yet needs auto.offset.reset=none, because by default it would skip to the"
-                    + " end of the log (docs/guides/repair.md#move-consumers-past-a-gap)";
-
     /** Where a gap lies in its partition's log. */
     public enum Position {
         /** At the beginning or the end of the range that exists only in the remote storage. */
