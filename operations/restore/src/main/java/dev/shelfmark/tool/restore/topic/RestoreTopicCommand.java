@@ -279,9 +279,8 @@ public final class RestoreTopicCommand extends InspectCommand {
             copied.openTransactions().forEach((producer, offsets) -> warnOfOpenTransaction(log, producer, offsets));
         }
         progress()
-                .next("a group would start at the end of " + to + ", so run for each group: kafka-consumer-groups.sh"
-                        + " --bootstrap-server "
-                        + Shell.quote(brokerOptions().required().bootstrapServers())
+                .next("a group would start at the end of " + to + ", so run for each group: kafka-consumer-groups.sh "
+                        + brokerOptions().forKafkasTools()
                         + " --topic " + Shell.quote(to) + " --reset-offsets --to-earliest --execute --group GROUP");
     }
 
