@@ -9,8 +9,9 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 import java.util.Locale;
-import java.util.Set;
+import java.util.function.Function;
 
 /** The file of {@code --file}, and the files that {@code backup-settings} writes beside it. */
 final class BackupFiles {
@@ -62,11 +63,11 @@ final class BackupFiles {
      * Writes {@link #incomplete}, and returns whether it did. After a long outage, that file is the newest record of the
      * cluster, so a backup that has lost something since then does not replace it either.
      */
-    boolean saveAside(SettingsBackup saved, SettingsBackup backup, Set<String> withRecords) {
+    boolean saveAside(SettingsBackup saved, SettingsBackup backup, Function<SettingsBackup, List<String>> lossesSince) {
         ResultFile aside = new ResultFile("--file", incomplete());
         SettingsBackup earlier = read(aside.file(), backup.clusterId());
         if (earlier.takenAtMs() > saved.takenAtMs()
-                && !Succession.losses(earlier, backup, withRecords).isEmpty()) {
+                && !lossesSince.apply(earlier).isEmpty()) {
             return false;
         }
         JsonFile.write(aside, backup);

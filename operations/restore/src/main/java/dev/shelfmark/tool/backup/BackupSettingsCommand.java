@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
@@ -108,12 +109,19 @@ public final class BackupSettingsCommand implements Runnable {
                     groups.consumers(),
                     groups.shares(),
                     groups.shareSettings());
-            shortfalls.losses().addAll(Succession.losses(saved, backup, saveRecords));
-            save(files, saved, backup, shortfalls);
+            Function<SettingsBackup, List<String>> lossesSince =
+                    earlier -> Succession.losses(earlier, backup, saveRecords, new SurvivingLogs(kafka, cluster));
+            shortfalls.losses().addAll(lossesSince.apply(saved));
+            save(files, saved, backup, shortfalls, lossesSince);
         }
     }
 
-    private void save(BackupFiles files, SettingsBackup saved, SettingsBackup backup, Shortfalls shortfalls) {
+    private void save(
+            BackupFiles files,
+            SettingsBackup saved,
+            SettingsBackup backup,
+            Shortfalls shortfalls,
+            Function<SettingsBackup, List<String>> lossesSince) {
         shortfalls.outages().forEach(err()::warning);
         shortfalls.losses().forEach(err()::warning);
         boolean isAccepted = acceptLoss && shortfalls.outages().isEmpty();
@@ -125,7 +133,7 @@ public final class BackupSettingsCommand implements Runnable {
             print("saved cluster " + backup.clusterId() + " in " + file + backup.counts());
             return;
         }
-        String outcome = files.saveAside(saved, backup, saveRecords)
+        String outcome = files.saveAside(saved, backup, lossesSince)
                 ? "the backup is incomplete, so it was saved in " + files.incomplete() + backup.counts()
                         + " instead of " + file
                 : "the backup is incomplete, and lacks even more than " + files.incomplete() + ", so it was not saved";

@@ -18,19 +18,30 @@ import java.util.stream.Stream;
 final class Succession {
     private Succession() {}
 
+    /** Shows that a cluster's only group or only topic was deleted, which looks like a loss in the backups alone. */
+    interface Evidence {
+        /** Whether the log that stores a group's offsets is known to have a record from before this time. */
+        boolean groupsLogPredates(String group, long timeMs);
+
+        /** Whether the cluster is known to have a record from before this time. */
+        boolean clusterPredates(long timeMs);
+    }
+
     /**
      * Returns what would be lost if {@code next} replaced {@code saved}, other than by expiry or by the deletion of some
      * topics or groups.
      *
      * @param withRecords the topics of {@code --save-records}
      */
-    static List<String> losses(SettingsBackup saved, SettingsBackup next, Set<String> withRecords) {
+    static List<String> losses(SettingsBackup saved, SettingsBackup next, Set<String> withRecords, Evidence evidence) {
         Map<String, Topic> current = byId(next.topics());
         List<Topic> remaining = saved.topics().stream()
                 .filter(topic -> current.containsKey(topic.id()))
                 .toList();
         List<String> losses = new ArrayList<>();
-        if (remaining.isEmpty() && !saved.topics().isEmpty()) {
+        if (remaining.isEmpty()
+                && !saved.topics().isEmpty()
+                && !(saved.topics().size() == 1 && evidence.clusterPredates(saved.takenAtMs()))) {
             losses.add("the brokers show none of the saved topics");
         }
         List<String> shrunk = shrunkLogs(saved, current);
@@ -39,8 +50,7 @@ final class Succession {
         }
         // Kafka deletes a topic's offsets together with the topic.
         Set<String> names = remaining.stream().map(Topic::name).collect(Collectors.toSet());
-        if (positions(saved).anyMatch(position -> names.contains(position.topic()))
-                && positions(next).findAny().isEmpty()) {
+        if (haveAllGroupsVanished(saved, next, names, evidence)) {
             losses.add("all groups have lost their offsets");
         }
         for (Topic topic : saved.topics()) {
@@ -51,6 +61,21 @@ final class Succession {
             }
         }
         return losses;
+    }
+
+    private static boolean haveAllGroupsVanished(
+            SettingsBackup saved, SettingsBackup next, Set<String> topics, Evidence evidence) {
+        List<String> before = groups(saved)
+                .filter(group -> group.getValue().stream().anyMatch(position -> topics.contains(position.topic())))
+                .map(Map.Entry::getKey)
+                .toList();
+        if (before.isEmpty() || groups(next).anyMatch(group -> !group.getValue().isEmpty())) {
+            return false;
+        }
+        // A share group has its offsets in another log, so only a group that has gone altogether counts as deleted.
+        boolean isOnlyGroupGone =
+                before.size() == 1 && groups(next).noneMatch(group -> before.contains(group.getKey()));
+        return !(isOnlyGroupGone && evidence.groupsLogPredates(before.get(0), saved.takenAtMs()));
     }
 
     private static List<String> shrunkLogs(SettingsBackup saved, Map<String, Topic> current) {
@@ -95,8 +120,7 @@ final class Succession {
         return topics.stream().collect(Collectors.toMap(Topic::id, topic -> topic, (first, second) -> first));
     }
 
-    private static Stream<SettingsBackup.Position> positions(SettingsBackup backup) {
-        return Stream.concat(backup.groups().values().stream(), backup.shareGroups().values().stream())
-                .flatMap(List::stream);
+    private static Stream<Map.Entry<String, List<SettingsBackup.Position>>> groups(SettingsBackup backup) {
+        return Stream.concat(backup.groups().entrySet().stream(), backup.shareGroups().entrySet().stream());
     }
 }

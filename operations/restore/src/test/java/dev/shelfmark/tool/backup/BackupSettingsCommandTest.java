@@ -15,7 +15,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -184,6 +188,53 @@ final class BackupSettingsCommandTest {
         broker.groups.clear();
 
         assertThat(isKeptOut()).contains("all groups have lost their offsets", "--accept-loss");
+    }
+
+    /** Gives each partition of the groups' topic a first record of this time. */
+    private void groupsLogBegins(Instant time) {
+        for (int number = 0; number < 2; number++) {
+            shell.brokers.timestamps.put(
+                    new TopicPartition(GROUPS, number), new TreeSet<>(Set.of(time.toEpochMilli())));
+        }
+    }
+
+    @Test
+    void theOnlyGroupMayGoIfItsLogHasSurvived() throws IOException {
+        Instant longAgo = shell.now;
+        broker.groups.put("billing", 160L);
+        backUp().exits(0);
+        broker.groups.clear();
+        groupsLogBegins(shell.now.plusSeconds(1));
+        assertThat(isKeptOut()).contains("all groups have lost their offsets");
+
+        groupsLogBegins(longAgo);
+        backUp().exits(0);
+
+        assertThat(read(file).groups()).isEmpty();
+    }
+
+    @Test
+    void severalGroupsMayNotAllGoAtOnce() throws IOException {
+        groupsLogBegins(shell.now);
+        broker.groups.putAll(Map.of("billing", 160L, "shipping", 170L));
+        backUp().exits(0);
+        broker.groups.clear();
+
+        assertThat(isKeptOut()).contains("all groups have lost their offsets");
+    }
+
+    @Test
+    void theOnlyTopicMayGoUnlessTheClusterWasFormattedAgain() throws IOException {
+        Instant longAgo = shell.now;
+        backUp().exits(0);
+        broker.leaders.remove("orders");
+        groupsLogBegins(shell.now.plusSeconds(1));
+        assertThat(isKeptOut()).contains("none of the saved topics");
+
+        groupsLogBegins(longAgo);
+        backUp().exits(0);
+
+        assertThat(read(file).topics()).isEmpty();
     }
 
     @Test

@@ -33,13 +33,28 @@ final class SuccessionTest {
         return backup(Map.of(), topics);
     }
 
+    /** Compares two backups of a cluster whose own logs prove nothing. */
+    private static List<String> losses(SettingsBackup saved, SettingsBackup next, Set<String> withRecords) {
+        return Succession.losses(saved, next, withRecords, new Succession.Evidence() {
+            @Override
+            public boolean groupsLogPredates(String group, long timeMs) {
+                return false;
+            }
+
+            @Override
+            public boolean clusterPredates(long timeMs) {
+                return false;
+            }
+        });
+    }
+
     /** Containers format empty disks with the cluster id that they are configured with. */
     @Test
     void aClusterThatWasFormattedAgainHasLostItsTopics() {
         SettingsBackup saved = backup(ORDERS, topic("payments", "3"));
 
-        assertThat(Succession.losses(saved, backup(ORDERS), Set.of())).isEmpty();
-        assertThat(Succession.losses(saved, backup(topic("orders", "4")), Set.of()))
+        assertThat(losses(saved, backup(ORDERS), Set.of())).isEmpty();
+        assertThat(losses(saved, backup(topic("orders", "4")), Set.of()))
                 .containsExactly("the brokers show none of the saved topics");
     }
 
@@ -48,17 +63,11 @@ final class SuccessionTest {
         SettingsBackup saved = backup(ORDERS, SCHEMAS);
         SettingsBackup emptied = backup(ORDERS, topic("_schemas", "2"));
 
-        assertThat(Succession.losses(saved, emptied, NAMED)).isEmpty();
-        assertThat(Succession.losses(saved, backup(ORDERS), Set.of())).isEmpty();
-        assertThat(Succession.losses(saved, emptied, Set.of()))
-                .singleElement()
-                .asString()
-                .contains("no longer names");
+        assertThat(losses(saved, emptied, NAMED)).isEmpty();
+        assertThat(losses(saved, backup(ORDERS), Set.of())).isEmpty();
+        assertThat(losses(saved, emptied, Set.of())).singleElement().asString().contains("no longer names");
         for (SettingsBackup next : List.of(backup(ORDERS), backup(ORDERS, topic("_schemas", "5")))) {
-            assertThat(Succession.losses(saved, next, NAMED))
-                    .singleElement()
-                    .asString()
-                    .contains("was deleted");
+            assertThat(losses(saved, next, NAMED)).singleElement().asString().contains("was deleted");
         }
     }
 
@@ -67,8 +76,8 @@ final class SuccessionTest {
         Topic jobs = topic("jobs", "3");
         SettingsBackup saved = backup(Map.of("workers", List.of(new Position("jobs", 0, 5, -1, ""))), ORDERS, jobs);
 
-        assertThat(Succession.losses(saved, backup(ORDERS), Set.of())).isEmpty();
-        assertThat(Succession.losses(saved, backup(Map.of("workers", List.of()), ORDERS, jobs), Set.of()))
+        assertThat(losses(saved, backup(ORDERS), Set.of())).isEmpty();
+        assertThat(losses(saved, backup(Map.of("workers", List.of()), ORDERS, jobs), Set.of()))
                 .containsExactly("all groups have lost their offsets");
     }
 
