@@ -6,6 +6,7 @@ import dev.shelfmark.tool.migrate.run.Migration;
 import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.tool.migrate.shared.Obstacles;
 import dev.shelfmark.tool.storage.bucket.BucketOptions;
+import dev.shelfmark.tool.support.cli.TopicCopy;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
@@ -42,16 +43,18 @@ final class LossCheck {
 
     /** Reads the whole catalogue, and changes nothing. */
     Forecast beforeExport() {
-        return forecast(run.store, bucket, retirementAdvice());
+        return forecast(run.store, () -> {}, bucket, retirementAdvice());
     }
 
     /** Judges a copy of the metadata topic, whose second copies only the plugin still hides from retention. */
-    List<Loss> beforeRemoval(CatalogueStore topic) {
+    List<Loss> beforeRemoval(TopicCopy topic) {
         String raised = "Add " + OPTION + " if you have already raised the limit for these second copies";
-        return forecast(topic, Optional.empty(), raised).losses();
+        topic.catchUp();
+        return forecast(topic.store(), topic::catchUp, Optional.empty(), raised).losses();
     }
 
-    private Forecast forecast(CatalogueStore store, Optional<BucketOptions> objects, String otherCure) {
+    private Forecast forecast(
+            CatalogueStore store, Runnable catchUp, Optional<BucketOptions> objects, String otherCure) {
         run.progress.line("looking for segments that would make Kafka's own manager lose records");
         CountedSegments counted = new CountedSegments(run, store);
         Map<Uuid, TopicInfo> topics = run.kafka.topics();
@@ -73,7 +76,7 @@ final class LossCheck {
         List<Loss> found = new ArrayList<>();
         hiddenTopics(all, topics).ifPresent(found::add);
         // By default, that is four of Kafka's retention cycles.
-        revived.await(isAccepted ? Duration.ZERO : run.options.deadline().multipliedBy(2))
+        revived.await(isAccepted ? Duration.ZERO : run.options.deadline().multipliedBy(2), catchUp)
                 .ifPresent(found::add);
         List<Overlap> overlaps = search.finish(run.kafka);
         CopyRetirement retirement = new CopyRetirement(run, overlaps, objects);

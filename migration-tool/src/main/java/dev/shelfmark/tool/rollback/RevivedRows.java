@@ -52,8 +52,12 @@ final class RevivedRows {
         }
     }
 
-    /** Waits for the brokers to delete the rows, and returns a loss if some are left. */
-    Optional<Loss> await(Duration patience) {
+    /**
+     * Waits for the brokers to delete the rows, and returns a loss if some are left.
+     *
+     * @param catchUp runs before each look, because a copy of the metadata topic does not see new deletions by itself
+     */
+    Optional<Loss> await(Duration patience, Runnable catchUp) {
         Deadline deadline = Deadline.in(patience);
         if (!expired.isEmpty() && !deadline.passed()) {
             run.progress.line("waiting: brokers have yet to delete " + describe());
@@ -61,6 +65,7 @@ final class RevivedRows {
         deadline.await(() -> {
             if (!expired.isEmpty()) {
                 run.cancellation.pause(BETWEEN_LOOKS);
+                catchUp.run();
                 expired.replaceAll((partition, rows) -> {
                     Set<UUID> ids = rows.stream().map(SegmentRecord::segmentId).collect(Collectors.toSet());
                     return counted.read(partition).stream()

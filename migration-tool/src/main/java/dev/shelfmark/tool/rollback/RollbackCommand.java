@@ -240,8 +240,7 @@ public final class RollbackCommand extends ToolCommand {
         }
         progress().line(state + ": the topic is the source of truth");
         try (TopicCopy topic = topicCopyOpener().copyMetadataTopic(run.kafka, progress())) {
-            topic.catchUp();
-            losses.require(losses.beforeRemoval(topic.store()));
+            losses.require(losses.beforeRemoval(topic));
         }
         adviseRemoval(run);
     }

@@ -404,6 +404,29 @@ class RollbackLossesTest extends MigratingCluster {
         assertKafkaHasOnly(List.of(live));
     }
 
+    /** The segment expires after the command has copied the metadata topic. */
+    @Test
+    void anOrdinaryExpiryDoesNotHoldUpTheRemovalOfThePlugin() {
+        SegmentRecord expired = tier(0, 9);
+        tier(10, 19);
+        limit(150);
+        rollback().exits(0);
+        shell.brokers.onLogRanges = () -> {
+            if (shell.latestErr.toString().contains("looking for segments")) {
+                shell.brokers.onLogRanges = () -> {};
+                shell.logStart("orders", 0, 10, 0);
+                shell.brokers.report(
+                        orders, expired, SegmentState.DELETE_SEGMENT_STARTED, SegmentState.DELETE_SEGMENT_FINISHED);
+            }
+        };
+        deadline = "5";
+
+        Result again = rollback().exits(0);
+
+        assertThat(again.err()).contains("brokers have yet to delete 1 expired segment");
+        assertThat(lastLine(again)).contains("remove the plugin");
+    }
+
     @Test
     void oneOptionPassesAllObstaclesWithoutATerminal() {
         tier(0, 9);
