@@ -71,7 +71,8 @@ public final class ReplicaGuard {
                             "If a partition cannot be cured (docs/guides/late-replicas.md#every-replica-is-late), name it"
                                     + " in the next run, as in " + MigrationOptions.ACCEPT_LATE + " "
                                     + late.get(0).partition() + ".",
-                            "Before you continue, replace all other late replicas:\nshelfmark replicas --cure")));
+                            "Before you continue, replace all other late replicas:\nshelfmark replicas --cure"
+                                    + run.options.brokers.forShelfmark())));
         }
         List<Replica> unexamined = survey.unexamined().stream()
                 .filter(replica -> !run.options.absent.contains(replica.broker()))

@@ -69,12 +69,11 @@ class ReplicaGuardTest extends MigratingCluster {
 
         for (Result stopped : List.of(rollback().exits(1), rollback().exits(1))) {
             assertThat(stopped.nextSteps()).isEmpty();
-            assertThat(stopped.err()).contains(late + " on broker 2").endsWith("shelfmark replicas --cure\n");
+            assertThat(stopped.err()).contains(late + " on broker 2");
+            String advice = stopped.err().substring(stopped.err().lastIndexOf("replicas --cure"));
+            assertThat(shell.run(advice.strip().split(" ")).terminal()).contains(late.topic(), "--yes");
         }
         assertThat(now().state()).isEqualTo(ClusterState.BRIDGED);
-        assertThat(shell.runConfigured("replicas --cure --bootstrap-server broker:9092")
-                        .terminal())
-                .contains(late.topic(), "--yes");
         assertThat(rollback("--accept-late-replicas", late.toString()).exits(0).err())
                 .contains(REMOVE);
 

@@ -33,7 +33,7 @@ record GivingUp(Replicas replicas, ToolCommands commands) {
         }
         String name = partition.name().toString();
         String selection = " --topic " + Shell.quote(partition.name().topic()) + " --partition "
-                + partition.name().partition() + commands.forShelfmark();
+                + partition.name().partition() + commands.brokers().forShelfmark();
         return List.of(
                 "Make sure that no segment is missing, and repair any gap first:\nshelfmark check --no-probe --only GAP"
                         + selection,

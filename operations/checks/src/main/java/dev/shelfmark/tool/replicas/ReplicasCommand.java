@@ -63,6 +63,7 @@ public final class ReplicasCommand implements Callable<Integer> {
     private static final int MOST_NAMED = 20;
 
     @Mixin
+    @SuppressWarnings("UnusedVariable") // The brokers' options find it among the command's mixins.
     private final ConfigOption config = new ConfigOption();
 
     @Mixin
@@ -96,7 +97,7 @@ public final class ReplicasCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    private final ToolCommands commands = new ToolCommands(brokers, config);
+    private final ToolCommands commands = new ToolCommands(brokers);
 
     @Override
     public Integer call() {

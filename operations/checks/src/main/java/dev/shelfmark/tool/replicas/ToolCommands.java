@@ -2,7 +2,6 @@ package dev.shelfmark.tool.replicas;
 
 import com.google.common.collect.ImmutableMap;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
-import dev.shelfmark.tool.support.cli.ConfigOption;
 import dev.shelfmark.tool.support.console.Json;
 import dev.shelfmark.tool.support.console.Shell;
 import java.util.List;
@@ -10,15 +9,7 @@ import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 
 /** The command lines that we advise, with the options by which this run has reached the brokers. */
-record ToolCommands(BrokerOptions brokers, ConfigOption config) {
-
-    /** Returns options that begin with a space, or nothing. */
-    String forShelfmark() {
-        return config.path()
-                        .map(file -> " --config " + Shell.quote(file.toString()))
-                        .orElse("")
-                + (brokers.isLeftToFile() ? "" : " " + brokers.forKafkasTools());
-    }
+record ToolCommands(BrokerOptions brokers) {
 
     /**
      * Returns two lines. Kafka 3.9's {@code --cancel} overlooks a reassignment that only adds replicas, so the first line

@@ -84,6 +84,17 @@ public final class BrokerOptions {
                 + (clientProperties().isEmpty() ? "" : " --command-config " + file);
     }
 
+    /** Returns the options with which another of our commands reaches these brokers, each after a space. */
+    public String forShelfmark() {
+        return option(ConfigOption.NAME, ConfigOption.of(spec).path().orElse(null))
+                + option("--bootstrap-server", bootstrapServer)
+                + option("--command-config", commandConfig);
+    }
+
+    private static String option(String name, @Nullable Object value) {
+        return value == null ? "" : " " + name + " " + Shell.quote(value.toString());
+    }
+
     private Properties clientProperties() {
         return commandConfig == null ? ConfigOption.of(spec).clientProperties() : ConfigFile.properties(commandConfig);
     }
