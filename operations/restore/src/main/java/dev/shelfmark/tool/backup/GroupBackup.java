@@ -3,7 +3,6 @@ package dev.shelfmark.tool.backup;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.tool.restore.files.SettingsBackup;
 import dev.shelfmark.tool.restore.files.SettingsBackup.Position;
 import dev.shelfmark.tool.support.console.Formats;
@@ -11,8 +10,8 @@ import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.KafkaClients;
+import dev.shelfmark.tool.support.kafka.KafkaGroups;
 import dev.shelfmark.tool.support.kafka.OffsetsTopic;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -45,9 +44,6 @@ import org.jspecify.annotations.Nullable;
  * we list twice, and ask for each saved group by name, which waits for its coordinator. Use an instance only once.
  */
 final class GroupBackup {
-    /** Several times as long as a moving group is listed by neither its old coordinator nor its new one. */
-    private static final Duration BETWEEN_LISTINGS = Duration.ofMillis(500);
-
     /** Short, because Kafka's client looks for a missing coordinator without a pause. */
     private static final int UNLISTED_TIMEOUT_MS = 5_000;
 
@@ -90,23 +86,15 @@ final class GroupBackup {
     /** Looks at the groups' partitions before and after the listings, because a leader may come or go meanwhile. */
     private OffsetsTopic list() {
         leaderless.addAll(OffsetsTopic.describe(kafka).leaderless());
-        listOnce();
-        if (!Backoff.sleep(BETWEEN_LISTINGS)) {
-            throw CommandException.refused("stopped before the end");
-        }
-        listOnce();
-        OffsetsTopic after = OffsetsTopic.describe(kafka);
-        leaderless.addAll(after.leaderless());
-        return after;
-    }
-
-    private void listOnce() {
-        kafka.get("list the groups", kafka.admin().listGroups().all()).forEach(group -> {
+        new KafkaGroups(kafka).all().forEach(group -> {
             listed.add(group.groupId());
             if (group.type().equals(Optional.of(GroupType.SHARE))) {
                 listedShareGroups.add(group.groupId());
             }
         });
+        OffsetsTopic after = OffsetsTopic.describe(kafka);
+        leaderless.addAll(after.leaderless());
+        return after;
     }
 
     /** Returns the saved groups that were not listed, apart from those that are known to have no coordinator. */

@@ -30,6 +30,7 @@ import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
+import org.apache.kafka.common.internals.Topic;
 
 /** Implements {@link Groups} with Kafka's admin client. */
 public record KafkaGroups(KafkaClients kafka) implements Groups {
@@ -37,16 +38,32 @@ public record KafkaGroups(KafkaClients kafka) implements Groups {
     /** Somewhat longer than the default of {@code auto.commit.interval.ms}. */
     private static final Duration COMMIT_INTERVAL = Duration.ofSeconds(6);
 
+    /** Several times as long as a moving group is listed by neither its old coordinator nor its new one. */
+    private static final Duration BETWEEN_LISTINGS = Duration.ofMillis(500);
+
     private static final Set<GroupState> WITHOUT_MEMBERS = Set.of(GroupState.EMPTY, GroupState.DEAD);
+
+    /** Lists twice, because Kafka's list silently omits a group while its coordinator moves. */
+    public Collection<GroupListing> all() {
+        Map<String, GroupListing> byId = new HashMap<>();
+        listOnce().forEach(group -> byId.put(group.groupId(), group));
+        sleep(BETWEEN_LISTINGS);
+        listOnce().forEach(group -> byId.put(group.groupId(), group));
+        return byId.values();
+    }
+
+    private Collection<GroupListing> listOnce() {
+        return kafka.get("list the groups", kafka.admin().listGroups().all());
+    }
 
     @Override
     public Listing list(Set<TopicPartition> partitions) {
         // A coordinator may come or go during the listing, so look before and afterwards.
-        Optional<String> before = whyCoordinatorsAreMissing();
-        Collection<GroupListing> listed =
-                kafka.get("list the groups", kafka.admin().listGroups().all());
-        Optional<String> whyIncomplete =
-                before.or(this::whyCoordinatorsAreMissing).or(this::whyAclsHideGroups);
+        Optional<String> before = whyCoordinatorsAreMissing(OffsetsTopic.NAME);
+        Collection<GroupListing> listed = all();
+        Optional<String> whyIncomplete = before.or(() -> whyCoordinatorsAreMissing(OffsetsTopic.NAME))
+                .or(() -> whyShareOffsetsAreMissing(listed))
+                .or(this::whyAclsHideGroups);
 
         List<Group> groups = new ArrayList<>();
         Set<String> hidden = new TreeSet<>();
@@ -68,7 +85,7 @@ public record KafkaGroups(KafkaClients kafka) implements Groups {
                 }
             });
         }
-        return new Listing(groups, hidden, whyIncomplete);
+        return new Listing(groups, hidden, whyIncomplete.or(() -> whyShareOffsetsAreMissing(listed)));
     }
 
     private Map<GroupListing, KafkaFuture<Map<TopicPartition, Long>>> askForOffsets(List<GroupListing> groups) {
@@ -116,10 +133,17 @@ public record KafkaGroups(KafkaClients kafka) implements Groups {
         return group.groupState().filter(WITHOUT_MEMBERS::contains).isEmpty();
     }
 
-    private Optional<String> whyCoordinatorsAreMissing() {
-        OffsetsTopic topic = OffsetsTopic.describe(kafka);
+    /** Kafka's client silently leaves out the offsets that are stored in a partition without a leader. */
+    private Optional<String> whyShareOffsetsAreMissing(Collection<GroupListing> listed) {
+        return listed.stream().anyMatch(KafkaGroups::isShareGroup)
+                ? whyCoordinatorsAreMissing(Topic.SHARE_GROUP_STATE_TOPIC_NAME)
+                : Optional.empty();
+    }
+
+    private Optional<String> whyCoordinatorsAreMissing(String name) {
+        OffsetsTopic topic = OffsetsTopic.describe(kafka, name);
         if (topic.isHidden()) {
-            return Optional.of(lacksDescribeOn("the topic " + OffsetsTopic.NAME));
+            return Optional.of(lacksDescribeOn("the topic " + name));
         }
         return topic.leaderless().isEmpty()
                 ? Optional.empty()
@@ -162,7 +186,11 @@ public record KafkaGroups(KafkaClients kafka) implements Groups {
 
     @Override
     public void awaitCommits() {
-        if (!Backoff.sleep(COMMIT_INTERVAL)) {
+        sleep(COMMIT_INTERVAL);
+    }
+
+    private static void sleep(Duration time) {
+        if (!Backoff.sleep(time)) {
             throw CommandException.refused("stopped before the end");
         }
     }

@@ -78,6 +78,9 @@ public final class BrokerStandIn implements AutoCloseable {
     /** The consumer groups, each with its offset in partition 0 of {@code orders}. */
     public final Map<String, Long> groups = new ConcurrentHashMap<>();
 
+    /** Those of the {@link #groups} that are listed as share groups. */
+    public final Set<String> shareGroups = ConcurrentHashMap.newKeySet();
+
     /** The groups that the list omits, as it does while their coordinator moves. */
     public final Set<String> unlisted = ConcurrentHashMap.newKeySet();
 
@@ -107,7 +110,7 @@ public final class BrokerStandIn implements AutoCloseable {
     private final ServerSocket frozen = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final MetadataResponseBroker advertised = new MetadataResponseBroker().setNodeId(1);
 
-    private final Map<ApiKeys, Function<AbstractRequest, ApiMessage>> answers = Map.of(
+    private final Map<ApiKeys, Function<AbstractRequest, ApiMessage>> answers = new ConcurrentHashMap<>(Map.of(
             ApiKeys.API_VERSIONS, request -> versions(),
             ApiKeys.METADATA, request -> metadata((MetadataRequest) request),
             ApiKeys.LIST_OFFSETS, request -> offsets((ListOffsetsRequestData) request.data()),
@@ -119,7 +122,7 @@ public final class BrokerStandIn implements AutoCloseable {
                     request -> coordinates
                             ? coordinators((FindCoordinatorRequestData) request.data())
                             : refusal(request, Errors.COORDINATOR_NOT_AVAILABLE),
-            ApiKeys.OFFSET_FETCH, request -> committed((OffsetFetchRequestData) request.data()));
+            ApiKeys.OFFSET_FETCH, request -> committed((OffsetFetchRequestData) request.data())));
 
     public BrokerStandIn() throws IOException {
         this("127.0.0.1");
@@ -129,6 +132,11 @@ public final class BrokerStandIn implements AutoCloseable {
     BrokerStandIn(String host) throws IOException {
         advertised.setHost(host).setPort(server.getLocalPort());
         new Thread(this::accept).start();
+    }
+
+    /** Adds a fixed answer to another kind of request. Call this before the first client connects. */
+    void support(ApiKeys request, ApiMessage answer) {
+        answers.put(request, unused -> answer);
     }
 
     public String address() {
@@ -233,7 +241,9 @@ public final class BrokerStandIn implements AutoCloseable {
         return new ListGroupsResponseData()
                 .setGroups(groups.keySet().stream()
                         .filter(id -> !unlisted.contains(id) && !hidden.contains(id))
-                        .map(id -> new ListGroupsResponseData.ListedGroup().setGroupId(id))
+                        .map(id -> new ListGroupsResponseData.ListedGroup()
+                                .setGroupId(id)
+                                .setGroupType(shareGroups.contains(id) ? "share" : ""))
                         .toList());
     }
 
