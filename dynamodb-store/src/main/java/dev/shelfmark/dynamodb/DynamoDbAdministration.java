@@ -67,6 +67,11 @@ record DynamoDbAdministration(
     }
 
     @Override
+    public List<String> pendingUpgrade() {
+        return migratorForOneCall().pendingForAuditor();
+    }
+
+    @Override
     public Optional<String> whyNothingIsPurged() {
         return migratorForOneCall().lacksTimeToLive()
                 ? Optional.of("the time to live of the table " + table.name() + " is off, as it is after a restore")

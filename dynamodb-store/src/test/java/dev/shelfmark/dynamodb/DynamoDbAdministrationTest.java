@@ -89,6 +89,18 @@ final class DynamoDbAdministrationTest {
     }
 
     @Test
+    void anAuditorSeesThatDeletionProtectionIsPending() {
+        String table = newTable();
+        StoreAdministration administration = dynamoDb.administration(Map.of(DynamoDbStoreConfig.TABLE, table));
+        administration.migrate();
+        client.updateTable(request -> request.tableName(table).deletionProtectionEnabled(false));
+
+        assertThat(administration.pendingUpgrade()).containsExactly("enable deletion protection");
+        administration.migrate();
+        assertThat(administration.pendingUpgrade()).isEmpty();
+    }
+
+    @Test
     void finishesAnInterruptedMigration() {
         Map<String, String> settings = Map.of(DynamoDbStoreConfig.TABLE, newTable());
         ScriptedAnswers answers = new ScriptedAnswers();

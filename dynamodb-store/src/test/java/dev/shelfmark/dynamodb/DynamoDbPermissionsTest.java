@@ -151,6 +151,7 @@ final class DynamoDbPermissionsTest {
         StoreAdministration administration = dynamoDb.administration(Map.of(), called);
         administration.clusters();
         administration.whyNothingIsPurged();
+        assertThat(administration.pendingUpgrade()).isEmpty();
 
         assertThat(allowed(AccessPolicy.AUDITOR)).containsAll(called.names);
     }

@@ -60,6 +60,11 @@ record JdbcAdministration(
     }
 
     @Override
+    public List<String> pendingUpgrade() {
+        return new StartupChecks(database).pendingUpgrade();
+    }
+
+    @Override
     public List<String> pendingGrants() {
         return new Grants(database).pending();
     }

@@ -146,6 +146,21 @@ final class SafeguardsTest extends TieredCluster {
                         },
                         repair),
                 new Row(
+                        "retention will delete the marker",
+                        FindingCause.EXPIRING_CUTOVER_MARKER,
+                        "retention.ms=604800000",
+                        test -> test.shell.brokers.retentionMs = 604_800_000,
+                        test -> test.shell.brokers.retentionMs = -1),
+                new Row(
+                        "retention will delete the marker, and the login may not read",
+                        FindingCause.EXPIRING_CUTOVER_MARKER,
+                        "retention.ms=604800000",
+                        test -> {
+                            test.shell.brokers.denied.add(AclOperation.READ);
+                            test.shell.brokers.retentionMs = 604_800_000;
+                        },
+                        test -> test.shell.brokers.retentionMs = -1),
+                new Row(
                         "the metadata topic has no leader",
                         FindingCause.NOT_EXAMINED,
                         "has no leader",
@@ -247,6 +262,19 @@ final class SafeguardsTest extends TieredCluster {
                         note -> assertThat(note).contains("the cutover marker was not examined"),
                         note -> assertThat(note).endsWith("the bucket is set to 'none' (--bucket)"),
                         note -> assertThat(note).endsWith("the brokers are set to 'none' (--bootstrap-server)"));
+    }
+
+    @Test
+    void checkMentionsAPendingUpgradeOfTheSchema() {
+        shell.provider.schemaVersion = 1;
+
+        assertThat(check().exits(0).notes())
+                .singleElement()
+                .asString()
+                .contains("'shelfmark upgrade-schema'", "V2 audit views");
+
+        shell.runConfigured("upgrade-schema").exits(0);
+        assertThat(check().exits(0).notes()).isEmpty();
     }
 
     @Test

@@ -94,6 +94,7 @@ final class ArchitectureTest {
                     "importPositions",
                     "positions",
                     "whyNothingIsPurged",
+                    "pendingUpgrade",
                     "isReadOnly",
                     "close"),
             ObjectStorage.class,

@@ -73,7 +73,11 @@ public final class SchemaMigrator {
         return List.of(
                 timeToLive(),
                 new Setting("point-in-time recovery", this::hasPointInTimeRecovery, this::enablePointInTimeRecovery),
-                new Setting("deletion protection", this::hasDeletionProtection, this::enableDeletionProtection));
+                deletionProtection());
+    }
+
+    private Setting deletionProtection() {
+        return new Setting("deletion protection", this::hasDeletionProtection, this::enableDeletionProtection);
     }
 
     /** Brings the table up to date, and returns a line for each step that was needed. */
@@ -145,13 +149,22 @@ public final class SchemaMigrator {
             return new SchemaStatus(0, TableSchema.SUPPORTED, List.of(step));
         }
         requireLayout(description.get());
-        List<String> pending = new ArrayList<>();
         int current = version();
+        return new SchemaStatus(current, TableSchema.SUPPORTED, pending(current, settings()));
+    }
+
+    /** An auditor may not ask about point-in-time recovery, and has {@link #lacksTimeToLive} for the time to live. */
+    public List<String> pendingForAuditor() {
+        return pending(version(), List.of(deletionProtection()));
+    }
+
+    private static List<String> pending(int current, List<Setting> settings) {
+        List<String> pending = new ArrayList<>();
         if (current < TableSchema.SUPPORTED) {
             pending.add("write schema version " + TableSchema.SUPPORTED);
         }
-        settings().stream().filter(SchemaMigrator::isPending).forEach(step -> pending.add("enable " + step.name()));
-        return new SchemaStatus(current, TableSchema.SUPPORTED, pending);
+        settings.stream().filter(SchemaMigrator::isPending).forEach(step -> pending.add("enable " + step.name()));
+        return pending;
     }
 
     /** Returns whether the table's time to live is off even though the endpoint supports it. */

@@ -10,7 +10,9 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.zip.CRC32;
 
 /**
  * Recreates audit views that someone has dropped. Flyway would not do so, because it reruns a script only if the script
@@ -29,6 +31,11 @@ final class AuditViews {
     private static final Pattern CREATE_FUNCTION = Pattern.compile("(?m)^create or replace function (\\w+)");
     private static final String EXISTING = "select viewname from pg_catalog.pg_views where schemaname = :auditName";
 
+    private static final String APPLIED_CHECKSUM = """
+            select checksum from <schema>.schema_history
+            where success and description = :description
+            order by installed_rank desc limit 1""";
+
     private final SchemaName schema;
     private final String script = readScript();
 
@@ -43,6 +50,18 @@ final class AuditViews {
                 .mapTo(String.class)
                 .list();
         return !existing.containsAll(names());
+    }
+
+    /** Whether the views were last created by another release's script. */
+    boolean isFromAnotherScript(Session session) {
+        // This is how Flyway computes a script's checksum.
+        CRC32 checksum = new CRC32();
+        script.lines().forEach(line -> checksum.update(line.getBytes(StandardCharsets.UTF_8)));
+        return !session.query(APPLIED_CHECKSUM)
+                .bind("description", STEP)
+                .mapTo(Integer.class)
+                .findOne()
+                .equals(Optional.of((int) checksum.getValue()));
     }
 
     /** Returns the names of the views that the script creates. */

@@ -92,6 +92,21 @@ public final class StartupChecks {
         SchemaVersion.CURRENT.require(database.run(VERIFY, StartupChecks::version), schema);
     }
 
+    /** Returns the pending migrations without starting Flyway. The role only needs to read the history table. */
+    public List<String> pendingUpgrade() {
+        return database.run(VERIFY, session -> {
+            List<String> pending = new ArrayList<>();
+            if (version(session) < SchemaVersion.CURRENT.supported()) {
+                pending.add("schema version " + SchemaVersion.CURRENT.supported());
+            }
+            AuditViews views = new AuditViews(schema);
+            if (views.isFromAnotherScript(session) || views.anyMissing(session)) {
+                pending.add(AuditViews.STEP);
+            }
+            return pending;
+        });
+    }
+
     /** Throws if the schema is too old to be upgraded. */
     public void requireUpgradable() {
         SchemaVersion.CURRENT.requireUpgradable(database.run(VERIFY, StartupChecks::version), schema);

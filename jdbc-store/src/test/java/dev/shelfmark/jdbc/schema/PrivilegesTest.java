@@ -239,6 +239,23 @@ final class PrivilegesTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "update shelfmark.schema_history set checksum = 1 where description = 'audit views'",
+                "drop view shelfmark_audit.history"
+            })
+    void anAuditorSeesAPendingUpgrade(String change) {
+        try (StoreAdministration auditor =
+                database.administration(JdbcStoreConfig.USER, "auditor", JdbcStoreConfig.PASSWORD, "auditor")) {
+            assertThat(auditor.pendingUpgrade()).isEmpty();
+            database.execute(change);
+            assertThat(auditor.pendingUpgrade()).containsExactly("audit views");
+            database.migrate();
+            assertThat(auditor.pendingUpgrade()).isEmpty();
+        }
+    }
+
     @Test
     void anAuditorReadsAndChangesNothing() {
         try (CatalogueStore store =

@@ -42,6 +42,8 @@ public record Problem(
         /** A broker is less well protected than it should be. */
         DEGRADED_BROKER,
         MISSING_MARKER,
+        /** The metadata topic's retention will delete the cutover marker. */
+        EXPIRING_MARKER,
         QUARANTINED,
         /** Something could not be found out. */
         NOT_EXAMINED,

@@ -41,6 +41,14 @@ public interface StoreAdministration extends AutoCloseable {
     SchemaStatus schema();
 
     /**
+     * Returns those pending steps of {@link #schema} that an auditor's privileges can show, apart from what {@link
+     * #whyNothingIsPurged} reports. This is cheap enough to ask every few minutes.
+     */
+    default List<String> pendingUpgrade() {
+        return schema().pending();
+    }
+
+    /**
      * Returns the privileges that {@link #migrate} would grant, one line per role, and changes nothing. They are not among
      * the steps of {@link #schema}, because the schema is up to date without them.
      */

@@ -110,10 +110,12 @@ public record Finding(
     }
 
     public static Finding of(FindingCause cause, Place place, SegmentRecord row, String detail) {
+        // A row's time is that of its last event, which says nothing about when its objects or its topic were lost.
+        boolean beganWithEvent = cause == FindingCause.DANGLING_COPY || cause == FindingCause.DANGLING_DELETE;
         return of(cause, place, detail)
                 .withSegment(TextualId.of(row.segmentId()))
                 .withOffsets(row.startOffset(), row.endOffset(), null)
-                .withSince(Instant.ofEpochMilli(row.eventTimestampMs()));
+                .withSince(beganWithEvent ? Instant.ofEpochMilli(row.eventTimestampMs()) : null);
     }
 
     /** Returns a single finding that covers all of a partition's quarantines. */

@@ -25,6 +25,8 @@ public enum FindingCause {
      * settings would delete tiered data.
      */
     MISSING_CUTOVER_MARKER(FindingType.SAFEGUARD_OFF, Severity.ERROR, Remedy.REPAIR),
+    /** The metadata topic's retention will delete the marker. */
+    EXPIRING_CUTOVER_MARKER(FindingType.SAFEGUARD_OFF, Severity.WARNING, Remedy.BY_HAND),
     /**
      * A broker cannot write its journal or its checkpoint. If it stops and the database then loses commits, the broker
      * cannot replay them.

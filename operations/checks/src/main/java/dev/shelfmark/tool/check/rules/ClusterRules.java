@@ -42,6 +42,7 @@ public final class ClusterRules {
         Finding.Place place = new Finding.Place(sources.clusterId(), "", "", null);
         List<Finding> findings = new ArrayList<>(ofProblems(sources.clusterId(), problems, notes));
         checkPurging(store, (cause, detail) -> findings.add(Finding.of(cause, place, detail)), notes);
+        notePendingUpgrade(store, notes);
         findings.addAll(ofTopicSettings(sources, topics));
         return findings;
     }
@@ -90,6 +91,19 @@ public final class ClusterRules {
         }
     }
 
+    /** This is only a note, because the schema is meant to be upgraded after the brokers, which can take days. */
+    private static void notePendingUpgrade(StoreAdministration store, Consumer<String> notes) {
+        try {
+            List<String> pending = store.pendingUpgrade();
+            if (!pending.isEmpty()) {
+                notes.accept("'shelfmark upgrade-schema' has pending steps (" + String.join("; ", pending)
+                        + "). Run it as the owner once all brokers run this release");
+            }
+        } catch (StoreException.AccessDenied | StoreException.SchemaMismatch e) {
+            notes.accept("could not find out whether the schema is up to date: " + e.getMessage());
+        }
+    }
+
     /** Returns the name under which every command reports a problem; empty if it is only a note. */
     public static Optional<FindingType> kindOf(Problem problem) {
         return causeOf(problem.kind()).map(FindingCause::kind);
@@ -108,6 +122,7 @@ public final class ClusterRules {
                     case UNPROTECTED_BROKER -> FindingCause.UNPROTECTED_BROKER;
                     case DEGRADED_BROKER -> FindingCause.DEGRADED_BROKER;
                     case MISSING_MARKER -> FindingCause.MISSING_CUTOVER_MARKER;
+                    case EXPIRING_MARKER -> FindingCause.EXPIRING_CUTOVER_MARKER;
                     case QUARANTINED -> FindingCause.QUARANTINED;
                     case NOT_EXAMINED -> FindingCause.NOT_EXAMINED;
                     case NOTE -> null;

@@ -28,8 +28,13 @@ import org.jspecify.annotations.Nullable;
  * first broker started. We report that case only as a note.
  *
  * @param text a sentence without a full stop, or empty if the marker is fine
+ * @param whyExpires describes the retention that will delete a marker that may still be in place; otherwise null
  */
-public record MarkerStatus(Kind kind, String text) {
+public record MarkerStatus(Kind kind, String text, @Nullable String whyExpires) {
+
+    private MarkerStatus(Kind kind, String text) {
+        this(kind, text, null);
+    }
 
     /** What is known about the marker. */
     public enum Kind {
@@ -152,11 +157,21 @@ public record MarkerStatus(Kind kind, String text) {
             return missing("it is not the last record in " + Formats.count(unmarked, "partition") + " of "
                     + MetadataTopic.NAME);
         }
-        return mayRead ? FINE : lacks("Read");
+        MarkerStatus status = mayRead ? FINE : lacks("Read");
+        return new MarkerStatus(
+                status.kind,
+                status.text,
+                MetadataTopic.whyRecordsExpire(topic.settings()).orElse(null));
     }
 
     /** Returns what an operator should know about the marker; empty if it is fine. */
     public Optional<Problem> problem() {
+        if (whyExpires != null) {
+            return Optional.of(Problem.of(
+                    Problem.Kind.EXPIRING_MARKER,
+                    "the cutover marker will expire, because " + whyExpires,
+                    "set retention.ms and retention.bytes of " + MetadataTopic.NAME + " to -1"));
+        }
         return switch (kind) {
             case FINE -> Optional.empty();
             case MISSING ->
