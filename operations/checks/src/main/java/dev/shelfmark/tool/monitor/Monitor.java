@@ -9,7 +9,14 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** The monitor's jobs, and the threads that run them. */
-record Monitor(Connections connections, Rounds rounds, FullChecks full, Probes probes, Metrics metrics, Log log)
+record Monitor(
+        Connections connections,
+        Rounds rounds,
+        FullChecks full,
+        Probes probes,
+        StandingGroups groups,
+        Metrics metrics,
+        Log log)
         implements AutoCloseable {
 
     private static final Duration TICK = Duration.ofMillis(50);
@@ -18,7 +25,7 @@ record Monitor(Connections connections, Rounds rounds, FullChecks full, Probes p
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
     List<Job> jobs() {
-        return List.of(rounds, full, probes);
+        return List.of(rounds, full, probes, groups);
     }
 
     /** Lets a job do its next piece of work, and returns whether any was due. */

@@ -106,7 +106,8 @@ public final class MonitorCommand extends ToolCommand {
         FullChecks full = new FullChecks(connections, thresholds, bucket, rounds, fullCheckInterval, log);
         Probes probes = new Probes(connections, probe, rounds, thresholds.stalledAfter(), log);
         Metrics metrics = new Metrics(rounds, full, probes, context().clock());
-        return new Monitor(connections, rounds, full, probes, metrics, log);
+        StandingGroups groups = new StandingGroups(connections, thresholds, rounds, probes, log);
+        return new Monitor(connections, rounds, full, probes, groups, metrics, log);
     }
 
     private HostAndPort address() {

@@ -22,8 +22,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -32,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the leaders to read tiered records, so that every topic and every leader gets a turn in each interval, and every
- * partition over time. This needs only the brokers, so it goes on while the database is down.
+ * partition over time. This needs only the brokers, so it goes on while the database is down. The few records in front of
+ * {@link StandingGroups} come first.
  *
  * <p>A probe occupies one of the threads that consumers need. We therefore send one probe at a time and at most one a
  * second, and leave a broker alone once a probe may be stuck in it: for five minutes at first, and for an hour if that
@@ -52,7 +55,7 @@ final class Probes implements Job, AutoCloseable {
     private static final Duration LONGEST_RETRY = Duration.ofMinutes(1);
 
     /** A partition that has records only in the remote storage, or whose leader has not told us. */
-    private record Target(Finding.Place place, PartitionLog log) {}
+    record Target(Finding.Place place, PartitionLog log) {}
 
     private final Connections connections;
     private final ProbeOption option;
@@ -62,10 +65,11 @@ final class Probes implements Job, AutoCloseable {
     private final Duration pause;
     private final Duration retry;
     private final Log log;
+    private final AimedReads aimedReads;
 
     private final Map<TopicPartition, Instant> partitionProbedAt = new HashMap<>();
     private final Map<Integer, Instant> leaderProbedAt = new HashMap<>();
-    private final Map<String, Instant> skippedUntil = new HashMap<>();
+    private final Map<String, StandingGroups.Aim> failedAims = new HashMap<>();
     private final Set<String> foundNothing = new HashSet<>();
     private final Set<Integer> silentLeaders = new HashSet<>();
     private Set<String> stuckTopics = Set.of();
@@ -78,6 +82,8 @@ final class Probes implements Job, AutoCloseable {
     private final Map<Integer, Instant> sparedUntil = new ConcurrentHashMap<>();
     private final Map<String, TopicReads> topics = new ConcurrentHashMap<>();
     private final Map<TopicPartition, ProbePositions> positions = new ConcurrentHashMap<>();
+    private final Map<String, Instant> skippedUntil = new ConcurrentHashMap<>();
+    private final Queue<StandingGroups.Aim> aims = new ConcurrentLinkedQueue<>();
     private volatile Map<TopicPartition, Target> targets = Map.of();
     private volatile String clusterId = "";
     private volatile boolean probing;
@@ -91,6 +97,7 @@ final class Probes implements Job, AutoCloseable {
         this.pause = Collections.min(List.of(LONGEST_PAUSE, interval.dividedBy(30)));
         this.retry = Collections.min(List.of(LONGEST_RETRY, interval));
         this.log = log;
+        this.aimedReads = new AimedReads(log);
     }
 
     @Override
@@ -128,6 +135,7 @@ final class Probes implements Job, AutoCloseable {
         topics.keySet()
                 .retainAll(found.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet()));
         foundNothing.retainAll(topics.keySet());
+        failedAims.keySet().retainAll(topics.keySet());
         skippedUntil.keySet().retainAll(topics.keySet());
         topics.replaceAll((name, reads) ->
                 reads.failure() == null || found.containsKey(reads.failure().partition())
@@ -160,10 +168,15 @@ final class Probes implements Job, AutoCloseable {
         sparedUntil.values().removeIf(until -> !now.isBefore(until));
         skippedUntil.values().removeIf(until -> !now.isBefore(until));
         resumeCuredTopics(now);
-        // Failures and the rest take turns, so that neither starves the other when there are many of both.
-        failuresFirst = !failuresFirst;
         // The one probe that a silent leader gets must go to the record that timed out, or it could confirm nothing.
         Optional<Target> failure = nextFailure(now);
+        if (!aims.isEmpty() && failure.filter(this::awaitsSecondTry).isEmpty()) {
+            probe(aims.remove());
+            nextProbeAt = connections.now().plus(pause);
+            return true;
+        }
+        // Failures and the rest take turns, so that neither starves the other when there are many of both.
+        failuresFirst = !failuresFirst;
         Optional<Target> next =
                 failuresFirst || failure.filter(this::awaitsSecondTry).isPresent()
                         ? failure.or(() -> nextInTurn(now))
@@ -219,11 +232,33 @@ final class Probes implements Job, AutoCloseable {
     }
 
     private Stream<Target> askable() {
-        return targets.values().stream()
-                .filter(target -> target.log().hasRemoteOnlyRecords()
-                        && target.log().whyIncomplete().isEmpty()
-                        && !skippedUntil.containsKey(target.place().topic())
-                        && !sparedUntil.containsKey(target.log().leader()));
+        return targets.values().stream().filter(this::isAskable);
+    }
+
+    private boolean isAskable(Target target) {
+        return target.log().hasRemoteOnlyRecords()
+                && target.log().whyIncomplete().isEmpty()
+                && !skippedUntil.containsKey(target.place().topic())
+                && !sparedUntil.containsKey(target.log().leader());
+    }
+
+    /** Whether a probe may be aimed at this partition. A topic that has failed gets no other probe until its cure. */
+    boolean mayAsk(Target target) {
+        return isAskable(target) && readsOf(target).failure() == null;
+    }
+
+    /** The partitions that have something to probe; none if probes are off. */
+    Map<TopicPartition, Target> targets() {
+        return targets;
+    }
+
+    /** Whether all earlier aims have had their probes. */
+    boolean awaitsAims() {
+        return aims.isEmpty();
+    }
+
+    void aimAt(List<StandingGroups.Aim> more) {
+        aims.addAll(more);
     }
 
     private static boolean isDue(Instant last, Duration every, Instant now) {
@@ -244,12 +279,7 @@ final class Probes implements Job, AutoCloseable {
 
         ReadProbe probe = read(target, began);
         if (probe.mayOccupyLeader()) {
-            boolean isFirst =
-                    silentLeaders.add(probe.leader()) && !readsOf(target).hasTimedOut();
-            Duration spare = kafka4 && isFirst ? Collections.min(List.of(SPARE_AT_FIRST, stalledAfter)) : SPARE_FOR;
-            sparedUntil.put(probe.leader(), connections.now().plus(spare));
-            log.warning("broker " + probe.leader() + " did not answer a probe of " + partition
-                    + ", and will not be probed for " + Formats.duration(spare.toMillis()));
+            spare(target, probe);
         } else if (probe.result() == ReadProbe.Result.READ) {
             foundNothing.remove(partition.topic());
             silentLeaders.remove(probe.leader());
@@ -267,14 +297,48 @@ final class Probes implements Job, AutoCloseable {
         topics.put(partition.topic(), readsOf(target).after(probe, began, stalledAfter));
     }
 
+    /** Only a failure is remembered, so that the topic keeps its turn, and its walk goes on. */
+    private void probe(StandingGroups.Aim aim) {
+        Target target = targets.get(aim.partition());
+        if (target == null
+                || !mayAsk(target)
+                || aim.startOffset() >= target.log().localStart()) {
+            return;
+        }
+        Instant began = connections.now();
+        ReadProbe probe = aimedReads.read(Objects.requireNonNull(brokers), target, aim, sparedUntil.keySet(), began);
+        if (probe.mayOccupyLeader()) {
+            spare(target, probe);
+        }
+        if (probe.isError() || probe.result() == ReadProbe.Result.TIMED_OUT) {
+            log.line("the group " + aim.group() + " does not move from offset " + aim.committed() + " of "
+                    + aim.partition() + ", and a probe of the segment at offset " + aim.startOffset() + " has failed");
+            topics.put(aim.partition().topic(), readsOf(target).after(probe, began, stalledAfter));
+            failedAims.put(aim.partition().topic(), aim);
+        }
+    }
+
+    private void spare(Target target, ReadProbe probe) {
+        boolean isFirst = silentLeaders.add(probe.leader()) && !readsOf(target).hasTimedOut();
+        Duration spare = kafka4 && isFirst ? Collections.min(List.of(SPARE_AT_FIRST, stalledAfter)) : SPARE_FOR;
+        sparedUntil.put(probe.leader(), connections.now().plus(spare));
+        log.warning("broker " + probe.leader() + " did not answer a probe of " + probe.partition()
+                + ", and will not be probed for " + Formats.duration(spare.toMillis()));
+    }
+
     /** Asks for the record that has failed, or else for the walk's next one. If there is none, asks for the first. */
     private ReadProbe read(Target target, Instant now) {
         TopicPartition partition = target.log().partition();
         ReadProbe failure = readsOf(target).failure();
+        Brokers cluster = Objects.requireNonNull(brokers);
+        StandingGroups.Aim aim =
+                failedAims.computeIfPresent(partition.topic(), (topic, known) -> failure == null ? null : known);
+        if (aim != null) {
+            return aimedReads.read(cluster, target, aim, sparedUntil.keySet(), now);
+        }
         LongStream timestamps = failure != null
                 ? LongStream.of(failure.sinceMs()).filter(sinceMs -> sinceMs != ReadProbe.FIRST)
                 : positions.getOrDefault(partition, ProbePositions.NONE).next(target.log(), now);
-        Brokers cluster = Objects.requireNonNull(brokers);
         long[] tries = timestamps.limit(kafka4 ? TIMESTAMPS_PER_PROBE : 1).toArray();
         for (long sinceMs : tries) {
             ReadProbe probe = cluster.probe(partition, sinceMs, sparedUntil.keySet());

@@ -51,7 +51,7 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadataUpdate
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.jspecify.annotations.Nullable;
 
-/** The drill's table. Each cure is the step that the finding or docs/guides/monitoring.md advises. */
+/** The drill's table. Each cure is the step that the finding or docs/reference/metrics.md advises. */
 public final class Accidents {
 
     private static final String UPLOADS = "ShelfmarkTopicNotUploaded STALLED_UPLOAD";
@@ -533,7 +533,7 @@ public final class Accidents {
                 .replace(".indexes", "");
     }
 
-    private static Path log(TieredTopic topic, int index) {
+    static Path log(TieredTopic topic, int index) {
         return objectsOf(topic).resolve(segment(topic, index) + ".log");
     }
 

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -81,6 +82,43 @@ final class ProbeBrokerTest {
             }
 
             assertHangingStorageIsAskedOnce(storage, "check --bootstrap-server " + cluster.bootstrapServers());
+        }
+    }
+
+    @Test
+    void theMonitorProbesWhereAGroupDoesNotMove() throws IOException {
+        try (TestCluster cluster =
+                TestCluster.builder().catalogue(TestCluster.KAFKAS_CATALOGUE).start()) {
+            TieredTopic topic = cluster.create(TopicSpec.named("orders", 1));
+            try (Ledger ledger = new Ledger(topic, 0)) {
+                // Each segment needs a newer timestamp than the one before it.
+                long firstMs = System.currentTimeMillis() - Duration.ofHours(1).toMillis();
+                for (int step = 0; step < 45; step++) {
+                    ledger.write(10, firstMs + step * 1_000L);
+                }
+            }
+            topic.awaitTiered(0);
+            Path object = Accidents.log(topic, 2);
+            long offset = Long.parseLong(Accidents.segment(topic, 2).split("-", 2)[0]);
+            Path copy = Files.move(object, directory.resolve("copy"));
+            Kafka.answer(
+                    cluster.admin()
+                            .alterConsumerGroupOffsets(
+                                    "billing", Map.of(topic.partition(0), new OffsetAndMetadata(offset)))
+                            .all(),
+                    "committing an offset");
+
+            ShelfmarkCommand.Run monitor = ShelfmarkCommand.in(directory, Map.of(), cluster.bootstrapServers())
+                    .start("monitor", "--listen", "127.0.0.1:0", "--interval", "10s", "--stalled-after", "10s");
+            try {
+                monitor.awaitOutput("the group billing does not move from offset " + offset + " of orders-0");
+                monitor.awaitOutput("found UNREADABLE_TOPIC in orders");
+                Files.move(copy, object);
+                monitor.awaitOutput("ended: UNREADABLE_TOPIC in orders");
+            } finally {
+                monitor.kill();
+                System.out.println(monitor.output());
+            }
         }
     }
 

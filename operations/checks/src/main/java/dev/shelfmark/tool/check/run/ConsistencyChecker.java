@@ -1,10 +1,14 @@
 package dev.shelfmark.tool.check.run;
 
+import com.google.common.collect.Comparators;
+import com.google.common.collect.Streams;
 import dev.shelfmark.audit.status.ClusterStatus;
 import dev.shelfmark.audit.status.QuarantineStatus;
 import dev.shelfmark.audit.status.Refusals;
 import dev.shelfmark.audit.status.StateMeaning;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.check.finding.Advice;
 import dev.shelfmark.tool.check.finding.CheckSummary;
@@ -30,6 +34,7 @@ import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -246,6 +251,13 @@ public final class ConsistencyChecker {
                 .ifPresent(
                         plugin -> findings.addAll(ClusterRules.ofProblems(clusterId(), plugin.problems(), notes::add)));
         return findings;
+    }
+
+    /** Returns the first two finished segments that a consumer reads from this offset on. */
+    public List<SegmentRecord> nextTwoSegments(PartitionKey key, long offset) {
+        return Streams.stream(sources.listing().segments(key, Kept.LIVE).onUnreadable(reportedByCheck -> {}))
+                .filter(row -> row.finished() && row.endOffset() >= offset)
+                .collect(Comparators.least(2, Comparator.comparingLong(SegmentRecord::endOffset)));
     }
 
     /** What a check noticed besides its findings, such as an untested Kafka version. */
