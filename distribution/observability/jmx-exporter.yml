@@ -1,6 +1,6 @@
 # For Prometheus' JMX exporter, as a Java agent of the broker:
 #   KAFKA_OPTS="$KAFKA_OPTS -javaagent:/opt/jmx_prometheus_javaagent.jar=9404:/opt/shelfmark-observability/jmx-exporter.yml"
-# If you already have such a file, follow docs/guides/monitoring.md#the-brokers-metrics, because copying these lines can hide or
+# If you already have such a file, follow docs/reference/metrics.md#add-the-rules-to-your-own-exporter, because copying these lines can hide or
 # rename your other metrics. For example, a file that had no rules needs a last rule with the pattern ".*".
 lowercaseOutputName: true
 includeObjectNames:

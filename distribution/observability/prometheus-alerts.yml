@@ -1,4 +1,4 @@
-# Alerts for Kafka's tiered storage. docs/guides/monitoring.md explains each metric, and has a row for each alert.
+# Alerts for Kafka's tiered storage. docs/guides/monitoring.md shows how to load them, and each alert links to its first step.
 groups:
   # These work with or without the plugin. They need 'shelfmark monitor', and Kafka's own counters from the JMX exporter.
   - name: shelfmark-monitor
@@ -43,7 +43,7 @@ groups:
         annotations:
           summary: "Topic {{ $labels.topic }}: consumers cannot read its tiered records"
           description: "Consumers' fetches or the monitor's probes keep failing or hanging, and the leader's log has the storage's error. Alternatively, the log start offset has expired or has no leader epoch, for which 'shelfmark check' prints the cure."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#unreadable_topic"
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/findings.md#unreadable_topic"
       - alert: ShelfmarkTopicNotUploaded
         expr: >-
           group by (namespace, topic) (
@@ -54,7 +54,7 @@ groups:
         annotations:
           summary: "Topic {{ $labels.topic }}: uploads fail or have stopped, so the brokers' disks fill up"
           description: "'shelfmark explain {{ $labels.topic }}' names the broker or the transaction."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#stalled_upload"
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/findings.md#stalled_upload"
       - alert: ShelfmarkTopicDeletionsFail
         # Kafka tries to delete what a failed upload has left, which often fails for the same reason.
         expr: >-
@@ -66,7 +66,7 @@ groups:
         annotations:
           summary: "Topic {{ $labels.topic }}: expired segments cannot be deleted"
           description: "With Kafka's own manager, first set retention.bytes=-1, and watch the disks. Then look for the storage's error in the leader's log."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#stalled_deletion"
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/findings.md#stalled_deletion"
       - alert: ShelfmarkRemoteFetchesExpire
         # A stuck consumer loses two fetches a second, one in three seconds with the wait that we advise, or a large share if it retries slowly.
         # If no read of the broker or of a busy topic ends at all, the topic's alert fires instead.
@@ -88,7 +88,7 @@ groups:
         annotations:
           summary: "Broker {{ $labels.instance }}: remote fetches keep expiring, so a consumer may be stuck"
           description: "Raise remote.fetch.max.wait.ms on the brokers, for example to 3000, and turn on the storage plugin's cache."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkremotefetchesexpire"
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/metrics.md#shelfmarkremotefetchesexpire"
       - alert: ShelfmarkTopicBehind
         expr: shelfmark_findings{kind=~"UPLOADS_BEHIND|OVERDUE_RETENTION"} > 0
         for: 1m
@@ -98,7 +98,7 @@ groups:
             Topic {{ $labels.topic }} in cluster {{ $labels.cluster }}:
             {{ if eq $labels.kind "UPLOADS_BEHIND" }}uploads do not keep up{{ else }}records are kept for longer than its retention allows{{ end }}
           description: "The monitor's log says why, for example because of the copy quota or a timestamp in the future."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#{{ $labels.kind | toLower }}"
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/findings.md#{{ $labels.kind | toLower }}"
       - alert: ShelfmarkLateReplica
         # Two rounds must agree, because one may fall into a slow join. An election changes the severity, but not the alert.
         expr: group by (namespace, cluster, topic) (shelfmark_findings{kind="LATE_REPLICA"} > 0)
@@ -107,7 +107,7 @@ groups:
         annotations:
           summary: "Topic {{ $labels.topic }} in cluster {{ $labels.cluster }}: a replica is late, and can lose tiered records when it leads"
           description: "Restart no broker. 'shelfmark replicas' names the replicas, and 'shelfmark replicas --cure' replaces them."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#late_replica"
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/findings.md#late_replica"
       # The next two rules select by severity, so that every other serious finding fires an alert too, whatever its kind.
       - alert: ShelfmarkCheckFoundLoss
         expr: shelfmark_findings{severity="loss",kind!~"UNREADABLE_TOPIC|LATE_REPLICA"} > 0
@@ -123,7 +123,7 @@ groups:
             {{- else if eq $labels.kind "OUTSIDE_LOG" }}the brokers' disks have lost records that were tiered
             {{- else }}some tiered records cannot be read{{ end }} ({{ $labels.kind }})
           description: "The monitor's log has an example. 'shelfmark check --only {{ $labels.kind }}' with the same brokers and bucket names the offsets and the next step. Do not wait: retention may delete the last copy."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#{{ $labels.kind | toLower }}"
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/findings.md#{{ $labels.kind | toLower }}"
       - alert: ShelfmarkCheckFoundError
         # Two rounds must agree, because one round may fall into the few seconds of a cutover or a restart.
         expr: shelfmark_findings{severity="error",kind!~"LATE_REPLICA|READ_TIMEOUT|STALLED_UPLOAD|STALLED_DELETION"} > 0
@@ -141,7 +141,7 @@ groups:
             {{- else if eq $labels.kind "EMPTY_CLEANUP_POLICY" }}Kafka deletes segments although cleanup.policy is empty
             {{- else }}the segments' metadata or indexes are wrong{{ end }} ({{ $labels.kind }})
           description: "The monitor's log has an example. 'shelfmark check --only {{ $labels.kind }}' with the same brokers and bucket names the broker or partition, and the next step."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#{{ $labels.kind | toLower }}"
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/findings.md#{{ $labels.kind | toLower }}"
       - alert: ShelfmarkCheckFoundRisk
         # During a rolling restart, a partition may lack a leader and so cannot be examined. The delay lets that pass.
         expr: >-
@@ -157,7 +157,7 @@ groups:
             {{- else if eq $labels.kind "PURGE_BACKLOG" }}rows of deleted segments are not purged
             {{- else }}the monitor cannot see everything{{ end }} ({{ $labels.kind }})
           description: "The monitor's log has an example. 'shelfmark check --only {{ $labels.kind }}' with the same brokers and bucket names the cause and the next step."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#{{ $labels.kind | toLower }}"
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/findings.md#{{ $labels.kind | toLower }}"
       - alert: ShelfmarkCheckFoundLeak
         expr: shelfmark_findings{kind=~"ORPHAN|POSSIBLE_LAST_COPY|LEFTOVER_SEGMENT|OBJECT_OF_UNKNOWN_TOPIC"} > 0
         for: 15m
@@ -165,7 +165,7 @@ groups:
         annotations:
           summary: "{{ with $labels.topic }}Topic {{ . }} in cluster{{ else }}Cluster{{ end }} {{ $labels.cluster }}: the bucket has objects that Kafka will never delete ({{ $labels.kind }})"
           description: "You pay for these objects. 'shelfmark check --only {{ $labels.kind }}' with the bucket names them, and the next step."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#{{ $labels.kind | toLower }}"
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/findings.md#{{ $labels.kind | toLower }}"
       - alert: ShelfmarkKafkaMetricsAbsent
         expr: absent(kafka_server_brokertopicmetrics_remotefetcherrors_total)
         for: 10m
@@ -173,7 +173,7 @@ groups:
         annotations:
           summary: "No broker exports Kafka's counters of remote fetches, so a stuck consumer may go unnoticed"
           description: "Run Prometheus' JMX exporter with this release's jmx-exporter.yml."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkbrokermetricsabsent"
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/metrics.md#shelfmarkbrokermetricsabsent"
       - alert: ShelfmarkMonitorAbsent
         expr: absent(shelfmark_monitor_start_timestamp_seconds)
         for: 10m
@@ -181,7 +181,7 @@ groups:
         annotations:
           summary: "Prometheus has no metrics from 'shelfmark monitor', so lost data may go unnoticed"
           description: "Start 'shelfmark monitor', and let Prometheus scrape it. It listens only on loopback unless you give it --listen."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkmonitorabsent"
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/metrics.md#shelfmarkmonitorabsent"
       - alert: ShelfmarkMonitorFails
         # Looking back bridges the gaps of a monitor that keeps crashing. Raise the limit if you raise --interval.
         expr: time() - max_over_time(shelfmark_monitor_last_success_timestamp_seconds{scope="round"}[10m]) > 600
@@ -190,7 +190,7 @@ groups:
         annotations:
           summary: "The monitor at {{ $labels.instance }} completes no rounds, so new problems go unnoticed"
           description: "The monitor's log says whether the database or the brokers do not answer."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkmonitorfails"
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/metrics.md#shelfmarkmonitorfails"
       - alert: ShelfmarkFullCheckFails
         expr: >-
           shelfmark_monitor_success{scope="full"} == 0
@@ -203,7 +203,7 @@ groups:
         annotations:
           summary: "The monitor at {{ $labels.instance }} completes no full check, so gaps and lost objects may go unnoticed"
           description: "The monitor's log says why. Often the credentials for the bucket have expired."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkfullcheckfails"
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/metrics.md#shelfmarkfullcheckfails"
   # These need the plugin and the JMX exporter. Remove this group if the brokers run Kafka's own manager. A counter only appears with its
   # first event, so the rules also treat a new series as an increase.
   - name: shelfmark
@@ -215,7 +215,7 @@ groups:
         annotations:
           summary: "No broker exports Shelfmark's metrics, so the alerts about brokers cannot fire"
           description: "Run Prometheus' JMX exporter with the rules of jmx-exporter.yml. Strimzi's Metrics Reporter does not export these metrics."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkbrokermetricsabsent"
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/metrics.md#shelfmarkbrokermetricsabsent"
       - alert: ShelfmarkNotReady
         # Until the cutover of a migration, a broker serves from Kafka's topic.
         expr: shelfmark_ready == 0 unless shelfmark_bridge_source_of_truth == 1
@@ -224,7 +224,7 @@ groups:
         annotations:
           summary: "Broker {{ $labels.broker }}: the catalogue does not answer"
           description: "Nothing tiered can be read or uploaded. The broker's log names the reason after 'the catalogue is not ready'."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarknotready"
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/metrics.md#shelfmarknotready"
       - alert: ShelfmarkJournalNotWritable
         expr: shelfmark_journal_writable == 0
         for: 2m
@@ -232,7 +232,7 @@ groups:
         annotations:
           summary: "Broker {{ $labels.broker }} cannot write its journal"
           description: "If the broker stops and the database then loses commits, records can be lost. Its log names the file and the cause."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkjournalnotwritable"
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/metrics.md#shelfmarkjournalnotwritable"
       - alert: ShelfmarkPartitionsQuarantined
         expr: shelfmark_quarantined_partitions > 0
         for: 2m
@@ -240,7 +240,7 @@ groups:
         annotations:
           summary: "Broker {{ $labels.broker }} has quarantined {{ $value }} partitions"
           description: "Their tiered data cannot be read, and their uploads wait. 'shelfmark state' names them, and 'shelfmark repair' opens them."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkpartitionsquarantined"
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/metrics.md#shelfmarkpartitionsquarantined"
       - alert: ShelfmarkCacheTooSmall
         # A broker leads more partitions than usual while another one restarts.
         expr: shelfmark_cache_demand_ratio > 1
@@ -249,7 +249,7 @@ groups:
         annotations:
           summary: "Broker {{ $labels.broker }}: the cache is too small"
           description: "The broker reads whole partitions from the database again and again. Raise cache.max.segments to the value in its log."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkcachetoosmall"
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/metrics.md#shelfmarkcachetoosmall"
       - alert: ShelfmarkStaleAnswers
         # Each answer counts for only a minute, so that a restart of the database has passed before the alert would fire.
         expr: >-
@@ -260,7 +260,7 @@ groups:
         annotations:
           summary: "Broker {{ $labels.broker }} answers from memory because the database is away"
           description: "After cache.outage.max.staleness.ms reads of tiered data fail retriably."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkstaleanswers"
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/metrics.md#shelfmarkstaleanswers"
       - alert: ShelfmarkWritesQueue
         expr: min_over_time(shelfmark_waiting_writes[5m]) > 0
         for: 5m
@@ -268,7 +268,7 @@ groups:
         annotations:
           summary: "Broker {{ $labels.broker }}: the queue of writes does not empty"
           description: "The database is slow; see shelfmark_store_request_latency_p99_seconds."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkwritesqueue"
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/metrics.md#shelfmarkwritesqueue"
       - alert: ShelfmarkCallsFail
         # This only warns, because the topics that suffer have alerts of their own.
         expr: >-
@@ -280,7 +280,7 @@ groups:
         annotations:
           summary: "Broker {{ $labels.broker }}: Kafka's calls to the plugin fail"
           description: "The broker's log has the cause. Kafka tries again, while uploads, deletions or consumers wait."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkcallsfail"
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/metrics.md#shelfmarkcallsfail"
       - alert: ShelfmarkCommitConflicts
         expr: increase(shelfmark_commit_conflicts_total[15m]) > 10
         for: 15m
@@ -288,4 +288,4 @@ groups:
         annotations:
           summary: "Broker {{ $labels.broker }} keeps losing commits to another writer"
           description: "Two brokers write one partition, and this broker may be the healthy one. Find the stale leader, which has lost touch with its controller, and stop that broker, because it can delete segments that the new leader needs."
-          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkcommitconflicts"
+          runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/metrics.md#shelfmarkcommitconflicts"

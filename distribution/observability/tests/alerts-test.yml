@@ -16,7 +16,7 @@ tests:
             exp_annotations:
               summary: "No broker exports Shelfmark's metrics, so the alerts about brokers cannot fire"
               description: "Run Prometheus' JMX exporter with the rules of jmx-exporter.yml. Strimzi's Metrics Reporter does not export these metrics."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkbrokermetricsabsent"
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/metrics.md#shelfmarkbrokermetricsabsent"
       - {eval_time: 9m, alertname: ShelfmarkMonitorAbsent, exp_alerts: []}
       - eval_time: 11m
         alertname: ShelfmarkMonitorAbsent
@@ -25,7 +25,7 @@ tests:
             exp_annotations:
               summary: "Prometheus has no metrics from 'shelfmark monitor', so lost data may go unnoticed"
               description: "Start 'shelfmark monitor', and let Prometheus scrape it. It listens only on loopback unless you give it --listen."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkmonitorabsent"
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/metrics.md#shelfmarkmonitorabsent"
   - name: metrics that are there, but for a restart
     interval: 1m
     input_series:
@@ -57,7 +57,7 @@ tests:
             exp_annotations:
               summary: "Broker 1: the catalogue does not answer"
               description: "Nothing tiered can be read or uploaded. The broker's log names the reason after 'the catalogue is not ready'."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarknotready"
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/metrics.md#shelfmarknotready"
   - name: a first outage of the database, and a later one
     interval: 15s
     input_series:
@@ -74,7 +74,7 @@ tests:
             exp_annotations:
               summary: "Broker 1 answers from memory because the database is away"
               description: "After cache.outage.max.staleness.ms reads of tiered data fail retriably."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkstaleanswers"
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/metrics.md#shelfmarkstaleanswers"
       - {eval_time: 25m, alertname: ShelfmarkStaleAnswers, exp_alerts: []}
       - {<<: *stale, eval_time: 33m}
   - name: restarts of the database that take 30 seconds, whenever they begin
@@ -109,7 +109,7 @@ tests:
             exp_annotations:
               summary: "Broker 1: the queue of writes does not empty"
               description: "The database is slow; see shelfmark_store_request_latency_p99_seconds."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkwritesqueue"
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/metrics.md#shelfmarkwritesqueue"
   - name: failing calls
     interval: 1m
     input_series:
@@ -129,7 +129,7 @@ tests:
             exp_annotations:
               summary: "Broker 1: Kafka's calls to the plugin fail"
               description: "The broker's log has the cause. Kafka tries again, while uploads, deletions or consumers wait."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkcallsfail"
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/metrics.md#shelfmarkcallsfail"
   - name: conflicts that continue
     interval: 1m
     input_series:
@@ -145,7 +145,7 @@ tests:
             exp_annotations:
               summary: "Broker 1 keeps losing commits to another writer"
               description: "Two brokers write one partition, and this broker may be the healthy one. Find the stale leader, which has lost touch with its controller, and stop that broker, because it can delete segments that the new leader needs."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkcommitconflicts"
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/metrics.md#shelfmarkcommitconflicts"
   - name: a journal that cannot be written, and one that can again at its next try
     interval: 1m
     input_series:
@@ -161,7 +161,7 @@ tests:
             exp_annotations:
               summary: "Broker 1 cannot write its journal"
               description: "If the broker stops and the database then loses commits, records can be lost. Its log names the file and the cause."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkjournalnotwritable"
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/metrics.md#shelfmarkjournalnotwritable"
   - name: a cache that is too small, and one that is only while another broker restarts
     interval: 5m
     input_series:
@@ -177,7 +177,7 @@ tests:
             exp_annotations:
               summary: "Broker 1: the cache is too small"
               description: "The broker reads whole partitions from the database again and again. Raise cache.max.segments to the value in its log."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkcachetoosmall"
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/metrics.md#shelfmarkcachetoosmall"
   - name: a quarantine that lasts, and one that a leader ends by itself
     interval: 1m
     input_series:
@@ -194,7 +194,7 @@ tests:
             exp_annotations:
               summary: "Broker 1 has quarantined 3 partitions"
               description: "Their tiered data cannot be read, and their uploads wait. 'shelfmark state' names them, and 'shelfmark repair' opens them."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkpartitionsquarantined"
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/metrics.md#shelfmarkpartitionsquarantined"
   - name: consumers that get stuck in the tenth minute page once for each topic, and stay paged
     interval: 1m
     input_series:
@@ -399,12 +399,12 @@ tests:
             exp_annotations:
               summary: "Topic orders in cluster c: some tiered offsets are in no segment (GAP)"
               description: "The monitor's log has an example. 'shelfmark check --only GAP' with the same brokers and bucket names the offsets and the next step. Do not wait: retention may delete the last copy."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#gap"
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/findings.md#gap"
           - exp_labels: {severity: critical, cluster: c, topic: orders, kind: SEGMENT_NOT_DECRYPTED}
             exp_annotations:
               summary: "Topic orders in cluster c: some tiered records cannot be read (SEGMENT_NOT_DECRYPTED)"
               description: "The monitor's log has an example. 'shelfmark check --only SEGMENT_NOT_DECRYPTED' with the same brokers and bucket names the offsets and the next step. Do not wait: retention may delete the last copy."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#segment_not_decrypted"
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/findings.md#segment_not_decrypted"
       - {eval_time: 7m, alertname: ShelfmarkCheckFoundError, exp_alerts: []}
       - eval_time: 8m
         alertname: ShelfmarkCheckFoundError
@@ -413,7 +413,7 @@ tests:
             exp_annotations:
               summary: "Cluster c: a broker tiers nothing (BROKER_NOT_TIERING)"
               description: "The monitor's log has an example. 'shelfmark check --only BROKER_NOT_TIERING' with the same brokers and bucket names the broker or partition, and the next step."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#broker_not_tiering"
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/findings.md#broker_not_tiering"
   - name: a late follower that is elected, and a slow join that one round has seen
     interval: 1m
     input_series:
@@ -432,7 +432,7 @@ tests:
             exp_annotations:
               summary: "Topic orders in cluster c: a replica is late, and can lose tiered records when it leads"
               description: "Restart no broker. 'shelfmark replicas' names the replicas, and 'shelfmark replicas --cure' replaces them."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#late_replica"
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/findings.md#late_replica"
       - {eval_time: 11m, alertname: ShelfmarkLateReplica, exp_alerts: *late_replica}
       - {eval_time: 8m, alertname: ShelfmarkCheckFoundError, exp_alerts: []}
       - {eval_time: 15m, alertname: ShelfmarkCheckFoundLoss, exp_alerts: []}
@@ -451,7 +451,7 @@ tests:
             exp_annotations:
               summary: "Cluster c: a safeguard is off (SAFEGUARD_OFF)"
               description: "The monitor's log has an example. 'shelfmark check --only SAFEGUARD_OFF' with the same brokers and bucket names the cause and the next step."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#safeguard_off"
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/findings.md#safeguard_off"
   - name: leaked objects and overdue purges, but not an unfinished upload
     interval: 1m
     input_series:
@@ -472,7 +472,7 @@ tests:
             exp_annotations:
               summary: "Topic orders in cluster c: the bucket has objects that Kafka will never delete (ORPHAN)"
               description: "You pay for these objects. 'shelfmark check --only ORPHAN' with the bucket names them, and the next step."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#orphan"
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/findings.md#orphan"
       - eval_time: 15m
         alertname: ShelfmarkCheckFoundRisk
         exp_alerts:
@@ -480,7 +480,7 @@ tests:
             exp_annotations:
               summary: "Cluster c: rows of deleted segments are not purged (PURGE_BACKLOG)"
               description: "The monitor's log has an example. 'shelfmark check --only PURGE_BACKLOG' with the same brokers and bucket names the cause and the next step."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#purge_backlog"
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/findings.md#purge_backlog"
   - name: rounds that stop, a monitor that keeps crashing, and one that was replaced
     interval: 1m
     input_series:
@@ -501,7 +501,7 @@ tests:
             exp_annotations:
               summary: "The monitor at crashing completes no rounds, so new problems go unnoticed"
               description: "The monitor's log says whether the database or the brokers do not answer."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkmonitorfails"
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/metrics.md#shelfmarkmonitorfails"
       - eval_time: 37m
         alertname: ShelfmarkMonitorFails
         exp_alerts:
@@ -509,12 +509,12 @@ tests:
             exp_annotations:
               summary: "The monitor at crashing completes no rounds, so new problems go unnoticed"
               description: "The monitor's log says whether the database or the brokers do not answer."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkmonitorfails"
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/metrics.md#shelfmarkmonitorfails"
           - exp_labels: {severity: warning, instance: stuck, scope: round}
             exp_annotations:
               summary: "The monitor at stuck completes no rounds, so new problems go unnoticed"
               description: "The monitor's log says whether the database or the brokers do not answer."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkmonitorfails"
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/metrics.md#shelfmarkmonitorfails"
   - name: a full check that fails, one that hangs, and a first one that takes hours
     interval: 5m
     input_series:
@@ -537,7 +537,7 @@ tests:
             exp_annotations:
               summary: "The monitor at failing completes no full check, so gaps and lost objects may go unnoticed"
               description: "The monitor's log says why. Often the credentials for the bucket have expired."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkfullcheckfails"
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/metrics.md#shelfmarkfullcheckfails"
       - eval_time: 27h
         alertname: ShelfmarkFullCheckFails
         exp_alerts:
@@ -545,9 +545,9 @@ tests:
             exp_annotations:
               summary: "The monitor at failing completes no full check, so gaps and lost objects may go unnoticed"
               description: "The monitor's log says why. Often the credentials for the bucket have expired."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkfullcheckfails"
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/metrics.md#shelfmarkfullcheckfails"
           - exp_labels: {severity: warning, instance: hanging, scope: full}
             exp_annotations:
               summary: "The monitor at hanging completes no full check, so gaps and lost objects may go unnoticed"
               description: "The monitor's log says why. Often the credentials for the bucket have expired."
-              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/guides/monitoring.md#shelfmarkfullcheckfails"
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/metrics.md#shelfmarkfullcheckfails"

@@ -168,9 +168,9 @@ final class PluginMetricsTest {
     }
 
     private static Map<String, Set<String>> documented() throws IOException {
-        String page = Files.readString(ROOT.resolve("docs/guides/monitoring.md"));
+        String page = Files.readString(ROOT.resolve("docs/reference/metrics.md"));
         Map<String, Set<String>> labelsByName = new HashMap<>();
-        for (String row : found("(?m)^\\| (`shelfmark_.*)", page.substring(page.indexOf("### The brokers' metrics")))) {
+        for (String row : found("(?m)^\\| (`shelfmark_.*)", page.substring(page.indexOf("## The brokers' metrics")))) {
             String[] cells = row.split("\\|", -1);
             String full = "";
             for (String name : found("`([^`]+)`", cells[0])) {

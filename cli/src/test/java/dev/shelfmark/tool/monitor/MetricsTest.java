@@ -58,9 +58,9 @@ final class MetricsTest extends WatchedTopic {
                             .collect(Collectors.toSet()));
         }
 
-        String page = Files.readString(Path.of("../docs/guides/monitoring.md"));
+        String page = Files.readString(Path.of("../docs/reference/metrics.md"));
         Map<String, Set<String>> documented = new HashMap<>();
-        page.substring(page.indexOf("### The monitor's metrics"), page.indexOf("### The brokers' metrics"))
+        page.substring(page.indexOf("## The monitor's metrics"), page.indexOf("## The brokers' metrics"))
                 .lines()
                 .filter(line -> line.startsWith("| `"))
                 .map(row -> row.split("\\|", -1))

@@ -101,7 +101,7 @@ final class InstallationTest {
             }
             installation.shell(guide("dynamodb.md", "**3. Configure").get(0), "");
             installation.shell(
-                    guide("monitoring.md", "### The brokers' metrics").get(0), "");
+                    guide("monitoring.md", "## Export the brokers' metrics").get(0), "");
 
             assertThat(directory.resolve("machine/usr/bin/shelfmark")).isRegularFile();
             assertThat(installation.shell("find machine ! -perm -o=r -o -type d ! -perm -o=x", ""))

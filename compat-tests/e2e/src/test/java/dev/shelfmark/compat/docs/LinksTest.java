@@ -70,7 +70,7 @@ final class LinksTest {
     @Test
     void everyAlertAndEverySeriousKindOfFindingHasItsRow() {
         String rules = Pages.read(Pages.ROOT.resolve("distribution/observability/prometheus-alerts.yml"));
-        Set<String> rows = anchorsOf(Pages.ROOT.resolve("docs/guides/monitoring.md"));
+        Set<String> rows = anchorsOf(Pages.ROOT.resolve("docs/reference/findings.md"));
 
         assertThat(List.of(rules.split("- alert: ", -1)).stream().skip(1))
                 .allMatch(alert -> alert.contains("runbook_url: "));

@@ -169,7 +169,7 @@ class ReleasedNamesTest {
     private static Set<String> names() throws IOException {
         Set<String> names = new TreeSet<>();
         found(page("reference/configuration.md"), "(?m)^\\| `([^`]+)`").forEach(key -> names.add("setting " + key));
-        found(page("guides/monitoring.md"), "`(shelfmark_\\w+)`").forEach(metric -> names.add("metric " + metric));
+        found(page("reference/metrics.md"), "`(shelfmark_\\w+)`").forEach(metric -> names.add("metric " + metric));
         found(page("reference/findings.md"), "(?m)^\\| `([A-Z_]+)`").forEach(kind -> names.add("kind " + kind));
         for (String section : found(page("reference/command.md"), "(?ms)^#+ `(shelfmark .*?)(?=^#+ `|\\z)")) {
             String command = section.substring(0, section.indexOf('`'));

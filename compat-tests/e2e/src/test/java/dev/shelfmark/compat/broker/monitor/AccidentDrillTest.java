@@ -264,8 +264,10 @@ final class AccidentDrillTest {
         List<String> names = Stream.of(accident.alert().split(" ", -1))
                 .map(name -> '`' + name + '`')
                 .toList();
-        softly.assertThat(Files.readAllLines(Checkout.root().resolve("docs/guides/monitoring.md")))
+        String tables = Files.readString(Checkout.root().resolve("docs/reference/findings.md"))
+                + Files.readString(Checkout.root().resolve("docs/reference/metrics.md"));
+        softly.assertThat(tables.lines().toList())
                 .as("the row for %s", names)
-                .anyMatch(row -> row.startsWith("| <a ") && names.stream().allMatch(row::contains));
+                .anyMatch(row -> row.contains("<a id=") && names.stream().allMatch(row::contains));
     }
 }

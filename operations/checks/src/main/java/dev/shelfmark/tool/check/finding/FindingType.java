@@ -24,7 +24,7 @@ public enum FindingType {
                     + " partitions that it leads are not being tiered.",
             NextSteps.asSentence(NextSteps.FOR_BROKER)),
     SAFEGUARD_OFF(
-            "A safeguard, such as a broker's journal or the cutover marker, is not working, or a replica lacks its"
+            "A safeguard, such as a broker's journal or the cutover marker, is not working or will expire, or a replica lacks its"
                     + " earlier leader epochs. Tiering continues unless such a replica leads,"
                     + " but a further failure or mistake could lose records.",
             "For a broker, follow the advice in the finding, which clears as soon as the safeguard"
