@@ -114,7 +114,7 @@ public final class SegmentItem {
                     "segment " + id(item) + " of " + item.text(ItemKeys.PK) + " has "
                             + segment.leaderEpochs().size() + " leader epochs and " + customBytes
                             + " bytes of custom metadata: with its copies in " + indexes
-                            + " indexes it exceeds DynamoDB's 400 KB; nothing was changed; see docs/guides/dynamodb.md#limits",
+                            + " indexes it exceeds DynamoDB's 400 KB; nothing was changed; see docs/reference/limits.md#dynamodb",
                     null);
         }
     }

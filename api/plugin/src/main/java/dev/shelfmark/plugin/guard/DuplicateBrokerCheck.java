@@ -104,7 +104,7 @@ final class DuplicateBrokerCheck {
                 + ": " + rival + "; this one is " + broker.process() + ". ";
         String ofCopies =
                 "If one of them belongs to another cluster with the same id, such as a copy for tests, give that"
-                        + " cluster a catalogue and a bucket or prefix of its own (docs/guides/lifecycle.md#copy-a-cluster). ";
+                        + " cluster a catalogue and a bucket or prefix of its own (docs/guides/clones.md#clone-a-cluster). ";
         return switch (rivalry) {
             case NONE -> Optional.empty();
             case UNTIL_ACCEPTED ->

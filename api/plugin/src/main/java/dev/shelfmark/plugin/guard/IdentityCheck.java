@@ -66,7 +66,7 @@ final class IdentityCheck {
                     + "). Either another process is running as broker " + id + " of cluster " + broker.clusterId()
                     + ", or the disks are an"
                     + " older copy. If this is a copy for tests, give it a catalogue and a bucket or prefix of its own"
-                    + " (docs/guides/lifecycle.md#copy-a-cluster). If you have restored the disks on purpose, remove the file";
+                    + " (docs/guides/clones.md#clone-a-cluster). If you have restored the disks on purpose, remove the file";
             return Optional.of(refusal(Refusal.Kind.OLDER_DISKS, now, reason));
         }
         if (seen == null && stored > 0) {

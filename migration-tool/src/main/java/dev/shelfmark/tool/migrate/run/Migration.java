@@ -110,7 +110,7 @@ public final class Migration {
             first = "run 'shelfmark upgrade-schema', ";
         } else if (identity.signOfSecondCluster(context.now()).isPresent()) {
             return "first stop the second cluster that uses this database"
-                    + " (docs/guides/lifecycle.md#two-clusters-with-the-same-id), and run the command again";
+                    + " (docs/guides/clones.md#two-clusters-with-the-same-id), and run the command again";
         } else if (state.stored().filter(now -> now != ClusterState.RECOVERING).isPresent()) {
             first = "make sure that no other cluster with the same id uses this database, pause tiered storage with"
                     + " 'shelfmark state set " + clusterId

@@ -189,7 +189,7 @@ public final class RepairCommand extends ToolCommand {
                             + index.bucket()
                             + ". If this cluster is a copy of one that is still running, they belong to the original,"
                             + " and this cluster's retention and topic deletions would delete them. A copy needs a"
-                            + " bucket or prefix of its own: see docs/guides/lifecycle.md#copy-a-cluster");
+                            + " bucket or prefix of its own: see docs/guides/clones.md#clone-a-cluster");
         }
     }
 

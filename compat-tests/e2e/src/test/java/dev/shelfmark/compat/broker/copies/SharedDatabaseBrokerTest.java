@@ -84,7 +84,7 @@ final class SharedDatabaseBrokerTest {
                 assertRefused(copy);
                 assertThat(run(copy, "rollback --yes --absent 1").exits(1).output())
                         .containsIgnoringWhitespaces("the process " + broker.pid() + "@")
-                        .containsIgnoringWhitespaces("lifecycle.md#copy-a-cluster");
+                        .containsIgnoringWhitespaces("clones.md#clone-a-cluster");
 
                 restart(copy, TestCluster.KAFKAS_CATALOGUE);
                 assertRefused(copy);

@@ -272,7 +272,7 @@ final class StalledJoinBrokerTest {
         joins.reassign(joined, 1, 2);
         Path disk = joins.moveToTheOtherDisk(moved).getParent();
         assertThat(joins.notes()).content().contains(joined.name(), moved.name());
-        asInTheGuide("production.md", "check --topic", joined).exits(1);
+        openSegmentsAsTheLateBroker(joined).exits(1);
 
         shell.run(ReplicasCommandLine.advised(replicas.cure().exits(1).output(), "kafka-reassign-partitions.sh"));
         Files.writeString(
@@ -287,7 +287,7 @@ final class StalledJoinBrokerTest {
         joins.correctAccess(joined);
         eventually(
                 "a clean check",
-                () -> assertThat(asInTheGuide("production.md", "check --topic", joined))
+                () -> assertThat(openSegmentsAsTheLateBroker(joined))
                         .matches(result -> result.exit() == 0 && result.output().contains("only opened")));
     }
 
@@ -380,6 +380,10 @@ final class StalledJoinBrokerTest {
         return shelfmark(line.replace("orders --partition 7", topic.name() + " --partition 0")
                 .replace("broker:9092", shared.cluster().bootstrapServers())
                 .replaceFirst("\\S*server.properties", late.propertiesFile().toString()));
+    }
+
+    private ShelfmarkCommand.Result openSegmentsAsTheLateBroker(TieredTopic topic) {
+        return shelfmark("check --verify-keys --topic " + topic.name() + " --broker-config " + late.propertiesFile());
     }
 
     private ShelfmarkCommand.Result shelfmark(String arguments) {

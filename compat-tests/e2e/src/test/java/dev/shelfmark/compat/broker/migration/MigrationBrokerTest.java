@@ -1,7 +1,6 @@
 package dev.shelfmark.compat.broker.migration;
 
 import static dev.shelfmark.compat.broker.migration.MigrationPage.GUIDE;
-import static dev.shelfmark.compat.broker.migration.MigrationPage.README;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.compat.broker.Broker;
@@ -50,14 +49,6 @@ public @Order(1) // It takes longest, and would otherwise run on its own at the 
 
     /** The test's machine may be too busy for the default. */
     private static final List<String> UNATTENDED = List.of("--yes", "--deadline", "5m");
-
-    @Test
-    void theReadmeShowsTheStepsThatAreRunHere() {
-        assertThat(README.commandAfter("### Migrate")).isEqualTo(GUIDE.commandAfter("## 3. "));
-        assertThat(README.fileAfter("### Configure")).isEqualTo(GUIDE.fileAfter("## 4. "));
-        assertThat(README.commandAfter("--import-only")).isEqualTo(GUIDE.commandAfter("## 4. "));
-        assertThat(README.commandAfter("### Cut over")).isEqualTo(GUIDE.commandAfter("## 5. "));
-    }
 
     @Test
     void threeBrokersOfTheNewestKafkaOnPostgres() {

@@ -14,7 +14,6 @@ import java.util.regex.Pattern;
 
 /** The commands and files of a page about the migration, so that a test follows the page as an operator does. */
 enum MigrationPage {
-    README("README.md"),
     GUIDE("docs/guides/migration.md"),
     ROLLBACK("docs/guides/rollback.md");
 

@@ -44,7 +44,7 @@ public record ClusterIdentity(CatalogueStore store, Brokers brokers) {
     /** Names no command, because every cure for a single cluster would harm one of two. */
     public static final String ADVICE =
             "Two clusters may share this id, in which case each needs a database of its own."
-                    + " Check the brokers' address and the database, and see docs/guides/lifecycle.md#two-clusters-with-the-same-id";
+                    + " Check the brokers' address and the database, and see docs/guides/clones.md#two-clusters-with-the-same-id";
 
     /**
      * Follows a {@linkplain #signOfSecondCluster sign}. The process that the sign names may belong to either cluster, so
@@ -55,7 +55,7 @@ public record ClusterIdentity(CatalogueStore store, Brokers brokers) {
                     + " because a process counts for that long after it has stopped. Two clusters may share this id and"
                     + " this database if the refusal lasts longer. Find out which of them is the copy, and stop its brokers."
                     + " Give the copy a database and logins of its own, both in its brokers' settings and in its"
-                    + " configuration file for this command (docs/guides/lifecycle.md#copy-a-cluster)";
+                    + " configuration file for this command (docs/guides/clones.md#clone-a-cluster)";
 
     /** Comes before any advice to give up rows or to trust a bucket, because a copy's view of the original looks like damage. */
     public static final String CHECK_FIRST =
