@@ -151,6 +151,7 @@ final class LateEpochsBrokerTest {
 
         log.topic().configure("retention.bytes", Integer.toString(2 * TopicSpec.SEGMENT_BYTES));
         log.topic().await(0, "past its first segment", now -> now.start() > firstWithEpoch);
+        assertThat(log.replicas().cure().exits(1).output()).contains("has moved from 0");
         log.replicas().cure().exits(0);
         assertThat(check(log, 0)).isEmpty();
     }
