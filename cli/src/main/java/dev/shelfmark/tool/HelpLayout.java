@@ -29,6 +29,7 @@ final class HelpLayout {
               explain          Show why a topic is not tiered, and what retention deletes.
               check            Find problems and suggest fixes.
               monitor          Keep checking, and serve the results to Prometheus.
+
             Set up:
               init             Prepare the store and register a new cluster.
               check-broker     Test whether a broker is ready to start with the plugin.
@@ -48,6 +49,7 @@ final class HelpLayout {
               report           Write an HTML report of the catalogue.
 
             Repair:
+              replicas         List late replicas, or replace them.
               repair           Repair rows, end a quarantine, or recover a lost catalogue.
               clean            Delete orphaned objects from the bucket.
 
@@ -82,14 +84,20 @@ final class HelpLayout {
                     List.of(
                             "--absent",
                             "--accept-data-loss",
+                            "--accept-fewer-replicas",
                             "--accept-gaps",
+                            "--accept-late-replicas",
                             "--accept-later-start",
+                            "--accept-loss",
                             "--accept-missing-offsets",
                             "--accept-skipping",
+                            "--accept-unknown-topics",
                             "--broker-runs-as-root",
                             "--brokers-are-gone",
                             "--no-broker-check",
                             "--no-bucket-check",
+                            "--replace-records",
+                            "--share-groups",
                             "--skip-missing",
                             "--skip-record",
                             "--trust-bucket",

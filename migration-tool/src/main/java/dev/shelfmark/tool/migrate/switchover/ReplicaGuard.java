@@ -83,6 +83,8 @@ public final class ReplicaGuard {
         return Optional.of(new Objection(
                 "it is unknown whether " + Obstacles.some(unexamined) + " could be late: "
                         + survey.state(unexamined.get(0)).why(),
-                List.of("Continue when every replica answers, or give --absent for a broker that has to stay down.")));
+                List.of(
+                        "Continue when every replica answers, or give --absent for a broker that has to stay down. Name a partition that has to stay without a leader in "
+                                + MigrationOptions.ACCEPT_LATE + ".")));
     }
 }

@@ -232,8 +232,9 @@ public final class RestoreFinishCommand extends ToolCommand {
             losses.addAll(expiry.losses());
         }
         if (resumeRetention) {
+            Runnable resume = retention.validate(changes);
             giveUp(cluster, losses, () -> {
-                retention.resume(changes);
+                resume.run();
                 report("resumed the retention of " + Formats.count(limiting.size(), "topic"));
             });
         } else if (!limiting.isEmpty()) {

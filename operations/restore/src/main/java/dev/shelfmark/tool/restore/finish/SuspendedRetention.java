@@ -51,20 +51,24 @@ record SuspendedRetention(NewCluster cluster, Plan plan) {
     }
 
     /**
-     * Applies the saved limits, after which brokers delete whatever has expired. All changes are validated first, so
-     * nothing is changed if Kafka rejects the limits of any topic.
+     * Has Kafka validate the saved limits of all topics, and returns the step that applies them, after which brokers delete
+     * whatever has expired. Nothing is changed, and no group is moved, if Kafka rejects the limits of any topic.
      */
-    void resume(List<RetentionChange> planned) {
+    Runnable validate(List<RetentionChange> planned) {
+        List<Map<ConfigResource, Collection<AlterConfigOp>>> requests =
+                Lists.partition(planned, KafkaClients.PER_REQUEST).stream()
+                        .map(this::acceptedOperations)
+                        .toList();
+        return () -> apply(planned, requests);
+    }
+
+    private void apply(List<RetentionChange> planned, List<Map<ConfigResource, Collection<AlterConfigOp>>> requests) {
         // Check again, because Kafka cannot change a setting conditionally, and the forecast may have taken a while.
         if (!Set.copyOf(changes()).containsAll(planned)) {
             throw CommandException.refused(
                     "someone has just changed a topic's retention, so retention was not resumed for any"
                             + " topic; run this again");
         }
-        List<Map<ConfigResource, Collection<AlterConfigOp>>> requests =
-                Lists.partition(planned, KafkaClients.PER_REQUEST).stream()
-                        .map(this::acceptedOperations)
-                        .toList();
         for (Map<ConfigResource, Collection<AlterConfigOp>> request : requests) {
             cluster.call(
                     "set the topics' retention",
