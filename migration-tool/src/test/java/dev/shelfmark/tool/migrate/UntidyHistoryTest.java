@@ -168,6 +168,15 @@ final class UntidyHistoryTest extends TieredCluster {
         assertThat(migrated.err().lines()).last().asString().contains("leave tiering off for orders");
         assertThat(orders.summary().highestOffsets()).containsEntry(2, 99L);
 
+        // A repair retires rows only if the brokers show that they run the plugin.
+        shell.brokers
+                .registered
+                .keySet()
+                .forEach(id -> shell.brokers.settings.put(
+                        id,
+                        Map.of(
+                                "remote.log.metadata.manager.class.name",
+                                "dev.shelfmark.CatalogueRemoteLogMetadataManager")));
         shell.runConfigured(advice(migrated, "leave tiering off").get(0)).exits(0);
         assertThat(orders.summary().highestOffsets()).isEmpty();
     }
