@@ -22,6 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
@@ -58,8 +59,9 @@ final class Cure {
         this.proofs = new LeaderProofs(reassigner, partitions);
     }
 
-    /** Cures what it can, and returns why it has left the other partitions. */
-    List<Setback> run(List<PartitionReplicas> affected) {
+    /** Cures what it can, and reports and returns why it has left the other partitions. */
+    List<Setback> run(List<PartitionReplicas> affected, Consumer<List<Setback>> report) {
+        partitions.renewSaved();
         affected.forEach(partition -> unfinished.add(partition.name()));
         while (!unfinished.isEmpty()) {
             context.requireRunning();
@@ -80,6 +82,8 @@ final class Cure {
             }
         }
         forgetUndoneAttempts();
+        report.accept(setbacks);
+        proofs.settleMovedStarts();
         return setbacks;
     }
 
@@ -109,7 +113,8 @@ final class Cure {
         for (PartitionReplicas partition : seen) {
             List<Integer> joining = newReplicas.joining(partition);
             List<Integer> failed = joining.stream()
-                    .filter(broker -> newReplicas.hasFailed(partition, broker))
+                    .filter(broker ->
+                            newReplicas.hasFailed(partition, broker) && !partition.isNeededByProducers(broker))
                     .toList();
             if (!failed.isEmpty()) {
                 withdraw(partition, failed);
@@ -153,10 +158,11 @@ final class Cure {
             Set<Integer> before = Set.copyOf(partition.replicas());
             Set<Integer> after = Set.copyOf(partition.target());
             SavedAssignment saved = partition.saved().moving(Sets.symmetricDifference(before, after));
-            boolean replacesLeader = step == Need.ELECTION && partition.is(Kind.LATE, partition.leader());
+            // A late leader can give up records at any step, and looks whole afterwards.
+            boolean isLedLate = partition.is(Kind.LATE, partition.leader());
             entries.put(
                     partition.name(),
-                    replacesLeader && saved.unservedStart() < 0 ? saved.withUnservedStart(partition.start()) : saved);
+                    isLedLate && saved.unservedStart() < 0 ? saved.withUnservedStart(partition.start()) : saved);
             targets.put(partition.name(), partition.target());
             Sets.difference(after, before).forEach(broker -> newReplicas.watch(new Replica(partition.name(), broker)));
         }

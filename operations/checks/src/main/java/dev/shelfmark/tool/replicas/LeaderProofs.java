@@ -5,7 +5,9 @@ import com.google.common.collect.Multiset;
 import dev.shelfmark.tool.support.kafka.Reassigner;
 import dev.shelfmark.tool.support.kafka.Reassigner.Reading;
 import dev.shelfmark.tool.support.kafka.Replica;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -19,6 +21,7 @@ final class LeaderProofs {
     private final Reassigner reassigner;
     private final Partitions partitions;
     private final Set<Replica> proven = new HashSet<>();
+    private final List<PartitionReplicas> moved = new ArrayList<>();
     private final Multiset<Replica> refusals = HashMultiset.create();
     private final Multiset<Integer> timeouts = HashMultiset.create();
 
@@ -39,8 +42,7 @@ final class LeaderProofs {
     Optional<Setback> attempt(PartitionReplicas partition) {
         long noted = partition.saved().unservedStart();
         if (noted >= 0 && partition.start() > noted) {
-            // Nothing brings the offset back, so the operator is told once, and the next run goes on from here.
-            settle(partition);
+            moved.add(partition);
             return Optional.of(Setback.movedStart(partition));
         }
         long offset = noted >= 0 ? noted : partition.start();
@@ -59,6 +61,11 @@ final class LeaderProofs {
             return Optional.empty();
         }
         return Optional.of(Setback.notServed(partition, offset));
+    }
+
+    /** Nothing brings a start back, so once the operator has been told, the next run goes on from the new one. */
+    void settleMovedStarts() {
+        moved.forEach(this::settle);
     }
 
     private void settle(PartitionReplicas partition) {

@@ -17,7 +17,7 @@ enum Need {
     CATCHING_UP,
     ORIGINAL_ORDER,
     NOTHING,
-    /** Somebody else's reassignment adds a late replica, and may remove the whole ones when it finishes. */
+    /** Somebody else's reassignment adds or keeps a late replica, and may remove the whole ones when it finishes. */
     CANCELLATION,
     /** Somebody else's reassignment has not finished. */
     END_OF_REASSIGNMENT,

@@ -79,9 +79,7 @@ record PartitionReplicas(
 
     Need need() {
         if (!saved.moved().containsAll(reassignment.adding()) || !saved.moved().containsAll(reassignment.removing())) {
-            return late().stream().anyMatch(reassignment.adding()::contains)
-                    ? Need.CANCELLATION
-                    : Need.END_OF_REASSIGNMENT;
+            return isMovingOntoALateReplica() ? Need.CANCELLATION : Need.END_OF_REASSIGNMENT;
         }
         if (isBadlyLed() && reassignment.removing().isEmpty()) {
             return Need.ELECTION;
@@ -93,6 +91,13 @@ record PartitionReplicas(
             return running.containsAll(removed()) ? Need.ADDING_BACK : Need.OTHER_REPLICAS;
         }
         return late().isEmpty() ? needWithoutLateReplicas() : needOfLateReplicas();
+    }
+
+    /** A late replica that was there before is as dangerous as a new one, if it stays while others go. */
+    private boolean isMovingOntoALateReplica() {
+        List<Integer> late = late();
+        return late.stream().anyMatch(reassignment.adding()::contains)
+                || (!reassignment.removing().containsAll(late) && !late.containsAll(reassignment.removing()));
     }
 
     private boolean isBadlyLed() {
@@ -135,6 +140,13 @@ record PartitionReplicas(
                 < Math.min(minInSync, saved.replicas().size());
     }
 
+    /** Whether fewer than {@code min.insync.replicas} would be in sync without a replica that is in sync now. */
+    boolean isNeededByProducers(int broker) {
+        return isInSync(broker)
+                && assignment().inSync().size()
+                        <= Math.min(minInSync, saved.replicas().size());
+    }
+
     /** The replicas that must be examined and in sync before the cure can go on. */
     List<Integer> awaited() {
         return Stream.concat(
@@ -167,7 +179,8 @@ record PartitionReplicas(
                                 .thenComparing(broker -> broker != leader()))
                         .toList();
             case SPARE_REPLICA, ADDITIONAL_REPLICA -> with(spare().stream().toList());
-            case ADDING_BACK -> with(removed());
+            // One at a time, because the cancellation of a stalled join removes all replicas that are being added.
+            case ADDING_BACK -> with(removed().subList(0, 1));
             case REMOVAL -> replicasThat(broker -> !nextToRemove().contains(broker));
             case ORIGINAL_ORDER -> saved.replicas();
             default -> replicas();

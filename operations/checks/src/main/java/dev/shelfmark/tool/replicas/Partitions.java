@@ -118,6 +118,11 @@ final class Partitions {
         return surveyed;
     }
 
+    /** Kafka counts an offset's retention from its last commit, so each attempt at a cure commits them again. */
+    void renewSaved() {
+        reassigner.putNotes(Maps.transformValues(saved, SavedAssignment::note));
+    }
+
     /** Call this before the changes that the entries describe. */
     void save(Map<TopicPartition, SavedAssignment> entries) {
         Map<TopicPartition, SavedAssignment> changed = Map.copyOf(

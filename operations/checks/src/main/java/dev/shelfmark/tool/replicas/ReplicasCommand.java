@@ -194,11 +194,12 @@ public final class ReplicasCommand implements Callable<Integer> {
                 .filter(partition -> partition.need() == Need.CANCELLATION)
                 .toList();
         if (!endangered.isEmpty()) {
-            throw CommandException.refused("a reassignment is adding late replicas to "
-                            + Formats.some(endangered.stream()
-                                    .map(PartitionReplicas::name)
-                                    .toList())
-                            + ", and may remove the whole ones when it finishes. Nothing was changed")
+            throw CommandException.refused(
+                            "a reassignment is moving "
+                                    + Formats.some(endangered.stream()
+                                            .map(PartitionReplicas::name)
+                                            .toList())
+                                    + " onto late replicas, and may remove the whole ones when it finishes. Nothing was changed")
                     .withSteps(cancellation(endangered));
         }
     }
@@ -207,7 +208,7 @@ public final class ReplicasCommand implements Callable<Integer> {
         return List.of(
                 "Pause the tool that started the reassignment, and cancel it at once with both commands:\n"
                         + commands.cancelReassignments(endangered),
-                "Correct the new replicas' access to the bucket before you repeat the reassignment.",
+                "Do not repeat the reassignment until all of its brokers can read the bucket, and no replica is late.",
                 Setback.AGAIN);
     }
 
@@ -220,9 +221,10 @@ public final class ReplicasCommand implements Callable<Integer> {
             progress.warning("a late replica has led " + Formats.some(ledLate) + ", so consumer groups may have skipped"
                     + " records (docs/guides/late-replicas.md#check-the-consumer-groups)");
         }
-        List<Setback> setbacks = cure.run(affected);
-        progress.end();
-        report(setbacks, kafka);
+        List<Setback> setbacks = cure.run(affected, found -> {
+            progress.end();
+            report(found, kafka);
+        });
         progress.line("cured " + Formats.count(affected.size() - setbacks.size()) + " of "
                 + Formats.count(affected.size(), "partition"));
         return setbacks.isEmpty();

@@ -20,7 +20,8 @@ record Setback(PartitionReplicas partition, String cause, List<String> steps) {
             case CANCELLATION ->
                 new Setback(
                         partition,
-                        "a reassignment is adding a late replica, and may remove the whole ones when it finishes",
+                        "a reassignment is moving it onto a late replica, and may remove the whole ones when it"
+                                + " finishes",
                         List.of());
             case END_OF_REASSIGNMENT ->
                 new Setback(

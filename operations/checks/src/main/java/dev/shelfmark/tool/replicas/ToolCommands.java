@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableMap;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.console.Json;
 import dev.shelfmark.tool.support.console.Shell;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
@@ -18,13 +19,17 @@ record ToolCommands(BrokerOptions brokers) {
     String cancelReassignments(List<PartitionReplicas> partitions) {
         String tool = "kafka-reassign-partitions.sh " + brokers.forKafkasTools() + " --reassignment-json-file "
                 + file(partitions.stream()
-                        .map(partition -> entry(
-                                partition.name(),
-                                "replicas",
-                                partition.replicasThat(broker ->
-                                        !partition.reassignment().adding().contains(broker))))
+                        .map(partition -> entry(partition.name(), "replicas", formerReplicas(partition)))
                         .toList());
         return tool + " --execute --additional\n" + tool + " --cancel --preserve-throttles";
+    }
+
+    /** The reassignment may have made a late replica the preferred leader, so those go last. */
+    private static List<Integer> formerReplicas(PartitionReplicas partition) {
+        return partition.replicas().stream()
+                .filter(broker -> !partition.reassignment().adding().contains(broker))
+                .sorted(Comparator.comparing(partition.late()::contains))
+                .toList();
     }
 
     String deleteRecordsBefore(TopicPartition partition, long offset) {

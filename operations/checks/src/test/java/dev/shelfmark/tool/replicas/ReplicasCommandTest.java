@@ -184,6 +184,35 @@ final class ReplicasCommandTest {
     }
 
     @Test
+    void aMovedStartIsReportedEvenIfTheCureIsKilledBeforeItsReport() {
+        replicas.makeLate(ORDERS, 2);
+        replicas.assign(OTHER, 2, 1, 3);
+        replicas.makeLate(OTHER, 2);
+        kafka.onChange = () -> {
+            replicas.logs.put(new Replica(ORDERS, 1), new Log(300, true, 1_000));
+            if (!replicasOf(OTHER).contains(2)) {
+                throw CommandException.refused("killed");
+            }
+        };
+        assertThat(cure().exits(1).err()).contains("killed");
+        kafka.onChange = () -> {};
+
+        assertThat(cure().exits(1).err()).contains("has moved from 0 to 300");
+    }
+
+    @Test
+    void aLateLeaderThatDeletesRecordsWhileASpareJoinsIsNotCalledCured() {
+        replicas.assign(ORDERS, 2);
+        replicas.makeLate(ORDERS, 2);
+        kafka.onChange = () -> replicas.logs.put(new Replica(ORDERS, 2), new Log(300, true, 1_000));
+
+        assertThat(cure().exits(1).err()).contains("has moved from 0 to 300");
+
+        cure().exits(0);
+        assertThat(replicasOf(ORDERS)).containsExactly(2);
+    }
+
+    @Test
     void aNewReplicaThatStallsIsRemovedAgainAndAddedBackByTheNextCure() {
         replicas.makeLate(ORDERS, 2);
         kafka.stalling.add(2);
@@ -206,6 +235,47 @@ final class ReplicasCommandTest {
         assertThat(cure().exits(1).err()).contains("has caught up, but is late again");
 
         assertThat(replicasOf(ORDERS)).containsExactly(1, 3);
+    }
+
+    @Test
+    void aNewReplicaThatCatchesUpLateStaysWhileProducersNeedIt() {
+        replicas.makeLate(ORDERS, 2);
+        kafka.joins = replica -> Log.LATE;
+        replicas.onPause = () -> {
+            if (!kafka.reassignments().isEmpty()) {
+                replicas.assign(ORDERS, 1, replicasOf(ORDERS), Set.of(1));
+            }
+        };
+
+        cure().exits(1);
+
+        assertThat(kafka.assignment(ORDERS).inSync()).containsExactlyInAnyOrder(1, 2);
+    }
+
+    @Test
+    void aNewReplicaThatStallsTakesNoWholeOneWithIt() {
+        replicas.assign(ORDERS, 1, List.of(1, 2, 3), Set.of(1));
+        Stream.of(2, 3).forEach(broker -> replicas.makeLate(ORDERS, broker));
+        shell.brokers.registered.put(4, false);
+        kafka.stalling.add(3);
+
+        assertThat(cure().exits(1).err()).contains("the new replica on broker 3");
+
+        assertThat(kafka.assignment(ORDERS).inSync()).containsExactlyInAnyOrder(1, 2);
+    }
+
+    /** Kafka counts an offset's retention from its last commit. */
+    @Test
+    void eachCureCommitsTheSavedAssignmentAnew() {
+        replicas.makeLate(ORDERS, 2);
+        kafka.stalling.add(2);
+        cure().exits(1);
+        Map<TopicPartition, String> saved = Map.copyOf(kafka.notes);
+        kafka.notes.replaceAll((partition, note) -> note + " ");
+
+        cure().exits(1);
+
+        assertThat(kafka.notes).isNotEmpty().isEqualTo(saved);
     }
 
     @Test
@@ -284,6 +354,20 @@ final class ReplicasCommandTest {
 
         assertThat(kafka.notes).isEmpty();
         assertThat(replicasOf(OTHER)).containsExactly(2, 1, 3);
+    }
+
+    @Test
+    void stopsAtAReassignmentThatKeepsALateReplicaAndRemovesWholeOnes() {
+        replicas.assign(ORDERS, 1, 3, 2);
+        replicas.makeLate(ORDERS, 2);
+        kafka.stalling.add(4);
+        kafka.reassign(Map.of(ORDERS, List.of(2, 4)));
+        replicas.onPause = () -> replicas.makeWhole(ORDERS, 4);
+
+        assertThat(cure().exits(1).err())
+                .contains("--cancel")
+                .as("the late replica must not stay the preferred leader")
+                .containsPattern("\"replicas\":\\[[13],[13],2]");
     }
 
     @Test
