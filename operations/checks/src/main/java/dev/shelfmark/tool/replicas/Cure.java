@@ -181,6 +181,10 @@ final class Cure {
         } else {
             reassigner.cancel(partition.name());
         }
+        if (partition.hasNoWholeReplica() && partition.saved().unservedStart() == partition.start()) {
+            // The operator is about to move the start on our advice.
+            partitions.save(Map.of(partition.name(), partition.saved().withUnservedStart(-1)));
+        }
         withdrawn.add(partition.name());
         stop(Setback.failedJoin(partition, failed.get(0)));
     }

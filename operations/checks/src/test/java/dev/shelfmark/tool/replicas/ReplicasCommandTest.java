@@ -14,6 +14,7 @@ import dev.shelfmark.tool.support.kafka.Replica;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -416,6 +417,22 @@ final class ReplicasCommandTest {
         kafka.reads = (partition, offset) -> reading;
 
         assertThat(run("--cure").exits(1).err()).contains(advice);
+    }
+
+    @Test
+    void theAdvisedDeletionDoesNotStopTheNextCureEvenIfTheSavedAssignmentHasStayed() {
+        replicas.assign(ORDERS, 2);
+        replicas.makeLate(ORDERS, 2);
+        kafka.stalling.addAll(Set.of(1, 3, 4));
+        kafka.reads = (partition, offset) -> offset < 300 ? Reading.OUT_OF_RANGE : Reading.SERVED;
+        Map<TopicPartition, String> lastSaved = new HashMap<>();
+        kafka.onChange = () -> lastSaved.putAll(kafka.notes);
+        assertThat(cure().exits(1).err()).contains("\"offset\":300}");
+        kafka.notes.putAll(lastSaved);
+
+        replicas.logs.put(new Replica(ORDERS, 2), new Log(300, true, 1_000));
+
+        cure().exits(0);
     }
 
     @Test
