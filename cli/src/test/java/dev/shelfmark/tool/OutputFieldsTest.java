@@ -23,7 +23,8 @@ final class OutputFieldsTest {
     void everyFieldOfEveryCommandIsDocumented() throws Exception {
         List<List<String>> documented = Stream.of(
                         Files.readString(Path.of("../docs/reference/output.md")).split("\n## ", -1))
-                .skip(1)
+                // A section about a command has its name in the heading.
+                .filter(section -> section.startsWith("`"))
                 .map(section -> FIELD.matcher(section)
                         .results()
                         .map(row -> row.group(1))
