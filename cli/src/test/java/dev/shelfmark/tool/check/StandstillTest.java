@@ -31,6 +31,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -68,6 +69,10 @@ final class StandstillTest extends TieredCluster {
 
         boolean mayLackRows() {
             return finding.remedy() == FindingCause.Remedy.RECOVER || words.equals(READ_ONLY);
+        }
+
+        int exitOfExplain() {
+            return finding.remedy() == FindingCause.Remedy.RECOVER ? 1 : 0;
         }
 
         /** Only Kafka knows that a stopped broker runs again, or that a broker is not its own. */
@@ -110,6 +115,10 @@ final class StandstillTest extends TieredCluster {
         Consumer<StandstillTest> trace = test -> {
             test.shell.cluster(new ClusterRecord(Shell.CLUSTER, state, 2, MONTH_AGO, "bob", ""));
             test.heartbeat(1, 2);
+            if (state.sourceOfTruth() == ClusterState.SourceOfTruth.TOPIC) {
+                test.shell.brokers.denied.clear();
+                test.shell.brokers.described = Optional.of(test.shell.brokers.upTo(0));
+            }
         };
         return switch (state) {
             case READY, IMPORTING, BRIDGED -> Stream.empty();
@@ -213,7 +222,7 @@ final class StandstillTest extends TieredCluster {
 
         way.trace().accept(this);
 
-        JsonNode statements = explain();
+        JsonNode statements = explain(way.exitOfExplain());
         FindingType kind = way.finding().kind();
         assertThat(statements.get(0).get("text").asText())
                 .startsWith(kind + ": ")
@@ -248,7 +257,7 @@ final class StandstillTest extends TieredCluster {
 
         way.trace().accept(this);
 
-        assertThat(explain().findValuesAsText("situation")).doesNotContain("ACTIVE_SEGMENT");
+        assertThat(explain(way.exitOfExplain()).findValuesAsText("situation")).doesNotContain("ACTIVE_SEGMENT");
     }
 
     static Stream<Way> waysThatStopTheLeader() {
@@ -304,7 +313,7 @@ final class StandstillTest extends TieredCluster {
         shell.provider.administration().deleteCluster(Shell.CLUSTER, partitions -> {});
 
         assertThat(kinds()).startsWith("CLUSTER_PAUSED");
-        assertThat(explain().get(0).get("text").asText()).contains("not registered");
+        assertThat(explain(1).get(0).get("text").asText()).contains("not registered");
     }
 
     @Test
@@ -312,7 +321,7 @@ final class StandstillTest extends TieredCluster {
         heartbeat(1, 1);
         report(1, BrokerStatus.of(ID).withQuarantine(new QuarantineNotice(List.of(), 1, 0)));
 
-        assertThat(explain().findValuesAsText("kind")).startsWith("NOT_EXAMINED");
+        assertThat(explain(1).findValuesAsText("kind")).startsWith("NOT_EXAMINED");
         assertThat(check(" --topic " + TOPIC).exits(1).out()).contains("NOT_EXAMINED", "any partition may be affected");
         assertThat(shell.runConfigured("state").err())
                 .contains("brokers have quarantined at least 1 partition", "[NOT_EXAMINED]");
@@ -367,13 +376,13 @@ final class StandstillTest extends TieredCluster {
         bridgeHeartbeat(ClusterState.READY, "a repair");
 
         check("").exits(0);
-        assertThat(explain().findValuesAsText("situation")).startsWith("IDENTITY");
+        assertThat(explain(0).findValuesAsText("situation")).startsWith("IDENTITY");
     }
 
     private void assertAllIsWell() throws IOException {
         check("").exits(0);
         shell.runConfigured("check").exits(0);
-        assertThat(explain().findValuesAsText("situation"))
+        assertThat(explain(0).findValuesAsText("situation"))
                 .startsWith("IDENTITY")
                 .contains("ACTIVE_SEGMENT");
         Shell.Result state = shell.runConfigured("state");
@@ -414,9 +423,9 @@ final class StandstillTest extends TieredCluster {
                         REASON));
     }
 
-    private JsonNode explain() throws IOException {
+    private JsonNode explain(int exit) throws IOException {
         return Json.MAPPER.readTree(shell.runConfigured("explain orders --output json" + BROKERS)
-                .exits(0)
+                .exits(exit)
                 .out());
     }
 
