@@ -39,10 +39,18 @@ public record Deadline(long atNanos, Ticker ticker) {
         await(POLL_INTERVAL, condition);
     }
 
-    /** Like {@link #await(BooleanSupplier)}, with a longer pause for a condition that sends a request. */
-    public void await(Duration pause, BooleanSupplier condition) {
-        while (!condition.getAsBoolean() && !passed() && !Thread.currentThread().isInterrupted()) {
+    /**
+     * Like {@link #await(BooleanSupplier)}, with a longer pause for a condition that sends a request.
+     *
+     * @return whether the condition has held
+     */
+    public boolean await(Duration pause, BooleanSupplier condition) {
+        while (!condition.getAsBoolean()) {
+            if (passed() || Thread.currentThread().isInterrupted()) {
+                return false;
+            }
             ticker.sleep(pause);
         }
+        return true;
     }
 }

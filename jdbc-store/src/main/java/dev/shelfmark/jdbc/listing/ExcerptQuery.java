@@ -43,7 +43,7 @@ public final class ExcerptQuery {
             select wanted.ordinal, found.*
             from unnest(:topicIds, :partitions, :upTos, :froms)
               with ordinality as wanted (topic_id, partition, up_to, from_offset, ordinal)
-            """ + PartitionSets.SUMMARY + """
+            """ + SetStatements.SUMMARY + """
             cross join lateral (
               select
                 (select coalesce(max(margin.start_offset), wanted.up_to) from (
@@ -100,19 +100,19 @@ public final class ExcerptQuery {
      */
     static List<Optional<Excerpt>> read(Session session, List<Excerpt.Request> all) {
         List<Excerpt.Request> requests = all.subList(0, Math.min(all.size(), PARTITIONS_OF_SET));
-        Query query = PartitionSets.query(
+        Query query = SetStatements.query(
                         session,
                         SET,
                         requests.stream().map(Excerpt.Request::key).toList())
                 .bind("margin", Excerpt.MARGIN)
                 .bind("page", MAX_PAGE);
         Columns.arrays(query, requests).longs("upTos", Excerpt.Request::upTo).longs("froms", Excerpt.Request::from);
-        return PartitionSets.readComplete(session, query, requests.size(), Collected::new).stream()
+        return SetStatements.readComplete(session, query, requests.size(), Collected::new).stream()
                 .map(Collected::toExcerpt)
                 .toList();
     }
 
-    private static final class Collected implements PartitionSets.Collector {
+    private static final class Collected implements SetStatements.Collector {
 
         private final Map<UUID, SegmentRecord> segments = new HashMap<>();
         private @Nullable PartitionSummary summary;

@@ -25,7 +25,7 @@ final class PartitionPrefetch {
     private static final String SET = """
             select wanted.ordinal, found.*
             from unnest(:topicIds, :partitions) with ordinality as wanted (topic_id, partition, ordinal)
-            """ + PartitionSets.SUMMARY + """
+            """ + SetStatements.SUMMARY + """
             cross join lateral (
               select p.version as summary_version, p.topic_name, p.live_segments, p.max_offset_span, p.deletion,
                      array_send(highest.epochs) as highest_epochs, array_send(highest.offsets) as highest_offsets,
@@ -69,11 +69,11 @@ final class PartitionPrefetch {
      * same cluster.
      */
     static List<Prefetched> read(Session session, List<PartitionKey> keys, Scope scope) {
-        Query query = PartitionSets.query(session, SET, keys)
+        Query query = SetStatements.query(session, SET, keys)
                 .bind("withDeleted", scope != Scope.LIVE_SEGMENTS)
                 .bind("withOffsets", scope == Scope.SEGMENTS_AND_SUMMARY)
                 .bind("page", MAX_PAGE);
-        return PartitionSets.readComplete(session, query, keys.size(), PrefetchedRows::new).stream()
+        return SetStatements.readComplete(session, query, keys.size(), PrefetchedRows::new).stream()
                 .map(rows -> rows.toPrefetched(scope))
                 .toList();
     }

@@ -20,7 +20,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /** Collects the rows that {@link PartitionPrefetch} returns for one partition. */
-final class PrefetchedRows implements PartitionSets.Collector {
+final class PrefetchedRows implements SetStatements.Collector {
 
     private static final Comparator<SegmentRecord> AS_LISTED = Comparator.comparingLong(SegmentRecord::startOffset)
             .thenComparing(SegmentRecord::segmentId, SegmentIdOrder::compare);

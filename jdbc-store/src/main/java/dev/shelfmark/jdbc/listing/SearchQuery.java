@@ -40,7 +40,7 @@ public final class SearchQuery {
             """ + SqlCriteria.CONDITION + """
                      and s.max_timestamp_ms >= :minTimestampMs as matches
               from unnest(:topicIds, :partitions) with ordinality as wanted (topic_id, partition, ordinal)
-            """ + PartitionSets.SUMMARY + """
+            """ + SetStatements.SUMMARY + """
               cross join lateral (%s) s
               order by wanted.ordinal
               limit :rows
@@ -103,14 +103,14 @@ public final class SearchQuery {
             Session session, List<PartitionKey> keys, Kept kept, SegmentSearch search, @Nullable String after) {
         Query query;
         if (search.segmentId() != null) {
-            query = PartitionSets.query(session, BY_ID, keys)
+            query = SetStatements.query(session, BY_ID, keys)
                     .bind("segmentId", search.segmentId())
                     .bind("live", kept == Kept.LIVE);
         } else if (kept == Kept.LIVE) {
-            query = Position.bind(after, PartitionSets.query(session, LIVE, keys))
+            query = Position.bind(after, SetStatements.query(session, LIVE, keys))
                     .bind("withFinished", search.criteria().states().contains(SegmentState.COPY_SEGMENT_FINISHED));
         } else {
-            query = Position.bind(after, PartitionSets.query(session, DELETED, keys));
+            query = Position.bind(after, SetStatements.query(session, DELETED, keys));
         }
         return SqlCriteria.bind(query, search.criteria())
                 .bind("minTimestampMs", search.minTimestampMs())

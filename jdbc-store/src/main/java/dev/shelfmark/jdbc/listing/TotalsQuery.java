@@ -161,7 +161,7 @@ public final class TotalsQuery {
     }
 
     private List<Subtotal> addUp(List<PartitionKey> keys, long first, long last) {
-        Query query = SqlCriteria.bind(PartitionSets.query(session, TOTALS, keys), criteria)
+        Query query = SqlCriteria.bind(SetStatements.query(session, TOTALS, keys), criteria)
                 .bind("first", first)
                 .bind("last", last)
                 .bind("newSinceMs", newSinceMs);

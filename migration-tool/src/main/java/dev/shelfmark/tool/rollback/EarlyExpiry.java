@@ -43,7 +43,8 @@ final class EarlyExpiry {
      * @param ignored segments that are about to be retired
      * @param otherCure a way out that comes before raising the limit, as a clause that can be followed by "or"
      */
-    List<Loss> find(List<Overlap> overlaps, Set<SegmentRecord> ignored, Map<Uuid, TopicInfo> topics, String otherCure) {
+    List<Hazard> find(
+            List<Overlap> overlaps, Set<SegmentRecord> ignored, Map<Uuid, TopicInfo> topics, String otherCure) {
         List<Overlap> limited = overlaps.stream()
                 .map(overlap -> overlap.keeping(row -> !ignored.contains(row)))
                 .filter(overlap -> overlap.bytesOfSecondCopies() > 0
@@ -105,8 +106,8 @@ final class EarlyExpiry {
         return Math.max(0, log.bytes() - alsoTiered);
     }
 
-    private Loss loss(Need need, String otherCure) {
-        return new Loss(
+    private Hazard loss(Need need, String otherCure) {
+        return new Hazard(
                 Obstacle.Kind.SECOND_COPIES,
                 "without the plugin, Kafka would count " + Formats.bytes(need.countedTwice) + " of second copies in "
                         + need.partition.topicPartition() + " towards retention.bytes, and delete the oldest records",

@@ -28,12 +28,12 @@ final class LossCheck {
     static final String OPTION = "--accept-data-loss";
 
     /** What the catalogue's segments say before the export, if the retirement is carried out. */
-    record Forecast(List<Loss> losses, CopyRetirement retirement) {}
+    record Forecast(List<Hazard> losses, CopyRetirement retirement) {}
 
     private final Migration run;
     private final Optional<BucketOptions> bucket;
     private final boolean isAccepted;
-    private final Set<Loss> told = new HashSet<>();
+    private final Set<Hazard> told = new HashSet<>();
 
     LossCheck(Migration run, Optional<BucketOptions> bucket, boolean isAccepted) {
         this.run = run;
@@ -47,7 +47,7 @@ final class LossCheck {
     }
 
     /** Judges a copy of the metadata topic, whose second copies only the plugin still hides from retention. */
-    List<Loss> beforeRemoval(TopicCopy topic) {
+    List<Hazard> beforeRemoval(TopicCopy topic) {
         String raised = "Add " + OPTION + " if you have already raised the limit for these second copies";
         topic.catchUp();
         return forecast(topic.store(), topic::catchUp, Optional.empty(), raised).losses();
@@ -73,7 +73,7 @@ final class LossCheck {
             search.add(partition, segments);
         });
 
-        List<Loss> found = new ArrayList<>();
+        List<Hazard> found = new ArrayList<>();
         hiddenTopics(all, topics).ifPresent(found::add);
         // By default, that is four of Kafka's retention cycles.
         revived.await(isAccepted ? Duration.ZERO : run.options.deadline().multipliedBy(2), catchUp)
@@ -89,7 +89,7 @@ final class LossCheck {
         return topic != null && topic.tiered();
     }
 
-    private Optional<Loss> hiddenTopics(List<TopicIdPartition> partitions, Map<Uuid, TopicInfo> topics) {
+    private Optional<Hazard> hiddenTopics(List<TopicIdPartition> partitions, Map<Uuid, TopicInfo> topics) {
         Map<Uuid, String> unlisted = new HashMap<>();
         partitions.forEach(partition -> unlisted.put(partition.topicId(), partition.topic()));
         unlisted.keySet().removeAll(topics.keySet());
@@ -104,7 +104,7 @@ final class LossCheck {
         });
         return hidden.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Loss(
+                : Optional.of(new Hazard(
                         Obstacle.Kind.HIDDEN_TOPICS,
                         "this login may not describe " + Obstacles.some(hidden)
                                 + ", so it is unknown whether Kafka's own manager would keep their tiered records",
@@ -119,7 +119,7 @@ final class LossCheck {
      */
     void requireSafeExport(OverlapSearch search, List<ReadHole> holes) {
         Map<Uuid, TopicInfo> topics = run.kafka.topics();
-        List<Loss> found = new ArrayList<>(new EarlyExpiry(run, new CountedSegments(run, run.store))
+        List<Hazard> found = new ArrayList<>(new EarlyExpiry(run, new CountedSegments(run, run.store))
                 .find(search.finish(run.kafka), Set.of(), topics, retirementAdvice()));
         HiddenOffsets.find(
                         run.kafka,
@@ -139,14 +139,14 @@ final class LossCheck {
     }
 
     /** Returns a loss as an error, or as a warning if the operator has accepted it. */
-    Obstacle asObstacle(Loss loss) {
+    Obstacle asObstacle(Hazard loss) {
         return isAccepted
                 ? Obstacle.warning(loss.kind(), loss.problem(), "You have accepted this with " + OPTION)
                 : loss.asError();
     }
 
     /** Fails if there is a loss. If the operator has accepted losses, prints each one once. */
-    void require(List<Loss> losses) {
+    void require(List<Hazard> losses) {
         if (isAccepted || losses.isEmpty()) {
             losses.stream()
                     .filter(told::add)
@@ -155,10 +155,10 @@ final class LossCheck {
         }
         run.progress.note("in an emergency, " + OPTION + " continues in spite of what follows");
         if (losses.size() == 1) {
-            throw CommandException.refused(losses.get(0).problem()).withSteps(Loss.cures(losses));
+            throw CommandException.refused(losses.get(0).problem()).withSteps(Hazard.cures(losses));
         }
         losses.forEach(loss -> run.progress.line("error: " + loss.problem()));
         throw CommandException.refused("Kafka's own manager would lose records, as the errors above explain")
-                .withSteps(Loss.cures(losses));
+                .withSteps(Hazard.cures(losses));
     }
 }

@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.repair;
 
-import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.retry.Deadline;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
@@ -16,13 +15,12 @@ record BrokerWait(Duration limit, Runnable checkCancelled) {
 
     /** Waits for a condition, and returns false if the time ran out. */
     boolean until(BooleanSupplier condition) {
-        Deadline deadline = Deadline.in(limit);
-        while (!condition.getAsBoolean()) {
-            checkCancelled.run();
-            if (deadline.passed() || !Backoff.sleep(INTERVAL)) {
-                return false;
+        return Deadline.in(limit).await(INTERVAL, () -> {
+            if (condition.getAsBoolean()) {
+                return true;
             }
-        }
-        return true;
+            checkCancelled.run();
+            return false;
+        });
     }
 }

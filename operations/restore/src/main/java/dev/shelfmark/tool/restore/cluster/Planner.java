@@ -76,7 +76,7 @@ final class Planner {
                 Node.metadataTopicPartitions(brokers),
                 settings.minInSyncToSet());
         stopAtGuesses();
-        MissingRecords.remark(plan, rows, choices.accepted(), remarks);
+        AbsentSegments.remark(plan, rows, choices.accepted(), remarks);
         return new Proposal(plan, rows, remarks.notes(), remarks.decisions(), lastSegments);
     }
 

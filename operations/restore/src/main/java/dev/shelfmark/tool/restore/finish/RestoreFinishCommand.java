@@ -223,11 +223,11 @@ public final class RestoreFinishCommand extends ToolCommand {
                 .toList();
         List<RetentionChange> limiting =
                 changes.stream().filter(change -> !change.toSet().isEmpty()).toList();
-        RetentionForecast forecast = new RetentionForecast(
+        ResumedRetention forecast = new ResumedRetention(
                 cluster, ready, target().store(), plan.clusterId(), context().now());
         List<Loss> losses = new ArrayList<>();
         for (RetentionChange change : limiting) {
-            RetentionForecast.Expiry expiry = forecast.of(change);
+            ResumedRetention.Expiry expiry = forecast.of(change);
             report(change.topic().name() + ": " + Formats.some(change.toSet().entrySet()) + " " + expiry.describe());
             losses.addAll(expiry.losses());
         }

@@ -20,7 +20,7 @@ class RetentionForecastTest {
         "0, 0, 0, has no tiered segments to delete"
     })
     void theForecastNamesALowerBoundOnlyIfSomethingExpires(long segments, long bytes, long total, String text) {
-        assertThat(new RetentionForecast.Expiry(segments, bytes, total, List.of()).describe())
+        assertThat(new ResumedRetention.Expiry(segments, bytes, total, List.of()).describe())
                 .isEqualTo(text);
     }
 
@@ -33,7 +33,7 @@ class RetentionForecastTest {
                 AuditFixture.finished(0, 100, 199),
                 AuditFixture.finished(0, 200, 299));
 
-        assertThat(RetentionForecast.expired(
+        assertThat(ResumedRetention.expired(
                         segments, localStart, localSegments * SEGMENT, new RetentionLimits(-1, 2 * SEGMENT), Shell.NOW))
                 .isEqualTo(segments.subList(0, deleted));
     }

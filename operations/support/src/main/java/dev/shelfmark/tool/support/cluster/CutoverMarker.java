@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.support.cluster;
 
-import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -152,10 +151,10 @@ public final class CutoverMarker {
                 .filter(Boolean::booleanValue)
                 .count();
         kafka.createMetadataTopic(partitions, (short) Math.min(MOST_REPLICAS, running));
-        Deadline known = Deadline.in(FOR_A_NEW_TOPIC);
-        while (!isKnown(kafka) && !known.passed() && Backoff.sleep(POLL)) {
+        Deadline.in(FOR_A_NEW_TOPIC).await(POLL, () -> {
             checkCancelled.run();
-        }
+            return isKnown(kafka);
+        });
     }
 
     private static boolean isKnown(Brokers kafka) {

@@ -15,12 +15,12 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /** Stops a plan that lacks tiered records, since their segments may be archived, and cannot be added later. */
-final class MissingRecords {
+final class AbsentSegments {
     private static final String BRING_BACK =
             "If their objects are archived, or missing from a copy of the bucket, bring them back and run 'shelfmark repair'"
                     + " again. ";
 
-    private MissingRecords() {}
+    private AbsentSegments() {}
 
     static void remark(Plan plan, List<Proposal.Row> rows, Set<Loss> accepted, Remarks remarks) {
         List<String> atStart = new ArrayList<>();

@@ -28,7 +28,7 @@ import org.apache.kafka.common.TopicPartition;
  *
  * @param brokers tell the size of the local logs, which counts towards {@code retention.bytes}
  */
-record RetentionForecast(NewCluster cluster, Brokers brokers, CatalogueStore store, String clusterId, Instant now) {
+record ResumedRetention(NewCluster cluster, Brokers brokers, CatalogueStore store, String clusterId, Instant now) {
 
     /**
      * How much tiered data expires at once. More follows as the records age and the logs grow.

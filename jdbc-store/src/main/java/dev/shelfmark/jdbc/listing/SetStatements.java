@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.jdbi.v3.core.statement.Query;
 
 /** What the statements have in common that read a set of partitions, each with its {@code ordinal} in the set. */
-final class PartitionSets {
+final class SetStatements {
 
     /** Joins the row {@code wanted} to its partition's summary {@code p}, by one lookup in the index. */
     static final String SUMMARY = """
@@ -33,7 +33,7 @@ final class PartitionSets {
         void add(ResultSet row) throws SQLException;
     }
 
-    private PartitionSets() {}
+    private SetStatements() {}
 
     /** Prepares a statement for partitions that all belong to the same cluster. */
     static Query query(Session session, String statement, List<PartitionKey> keys) {

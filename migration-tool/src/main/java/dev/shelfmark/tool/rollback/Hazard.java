@@ -9,14 +9,14 @@ import java.util.List;
  * @param problem the facts, without a full stop
  * @param cure whole sentences, which may end in a line break and a command
  */
-record Loss(Obstacle.Kind kind, String problem, String cure) {
+record Hazard(Obstacle.Kind kind, String problem, String cure) {
 
-    static Loss of(Obstacle obstacle) {
-        return new Loss(obstacle.kind(), obstacle.problem(), obstacle.cure() + ".");
+    static Hazard of(Obstacle obstacle) {
+        return new Hazard(obstacle.kind(), obstacle.problem(), obstacle.cure() + ".");
     }
 
-    static List<String> cures(List<Loss> losses) {
-        return losses.stream().map(Loss::cure).distinct().toList();
+    static List<String> cures(List<Hazard> losses) {
+        return losses.stream().map(Hazard::cure).distinct().toList();
     }
 
     Obstacle asError() {
