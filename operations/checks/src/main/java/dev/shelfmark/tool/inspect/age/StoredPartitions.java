@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.inspect.age;
 
+import com.google.common.collect.Sets;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionKey;
@@ -9,6 +10,7 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.listing.CatalogueReader;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import org.apache.kafka.common.TopicIdPartition;
 
 /** Finds the selected partitions that may store records, whether the catalogue, the brokers or only the bucket knows them. */
 final class StoredPartitions {
@@ -28,9 +31,26 @@ final class StoredPartitions {
         this.filter = filter;
     }
 
-    /** Adds the partitions of tiered topics, because they have a local log even if they have not uploaded anything. */
+    /** Adds the partitions that have a local log, even if they have not uploaded anything. */
     void addFrom(Brokers brokers) {
-        brokers.tieredPartitions().forEach(id -> add(KafkaMapping.key(brokers.clusterId(), id), id.topic()));
+        Sets.union(brokers.tieredPartitions(), namedButNotTiered(brokers))
+                .forEach(id -> add(KafkaMapping.key(brokers.clusterId(), id), id.topic()));
+    }
+
+    /** Without these, the rows from a time when a topic of this name was tiered would answer for the whole topic. */
+    private Set<TopicIdPartition> namedButNotTiered(Brokers brokers) {
+        String topic = filter.topic();
+        if (topic == null) {
+            return Set.of();
+        }
+        TopicPattern pattern = new TopicPattern(topic);
+        List<String> names = new ArrayList<>();
+        brokers.topics().forEach((id, info) -> {
+            if (!info.tiered() && pattern.matches(KafkaMapping.uuid(id), info.name())) {
+                names.add(info.name());
+            }
+        });
+        return names.isEmpty() ? Set.of() : brokers.logs(names).keySet();
     }
 
     /** Adds the partitions that have objects, unless the catalogue says that their topic belongs to another cluster. */

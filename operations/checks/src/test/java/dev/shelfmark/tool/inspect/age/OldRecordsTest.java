@@ -13,6 +13,7 @@ import dev.shelfmark.tool.storage.reader.TieredPartition;
 import dev.shelfmark.tool.support.kafka.DatedOffset;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
+import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -214,6 +215,34 @@ final class OldRecordsTest {
 
         brokers.denied.add(AclOperation.READ);
         assertAnswer("unknown", "may not read orders-0");
+    }
+
+    @Test
+    void aTopicThatWasCreatedAgainWithoutTieringIsSearchedToo() throws IOException {
+        delete(upload(SegmentState.DELETE_SEGMENT_FINISHED, NEW), "log", "indexes", "rsm-manifest");
+        TopicIdPartition again = new TopicIdPartition(KafkaMapping.uuid(new UUID(5, 5)), 0, "orders");
+        putUntiered(again);
+        assertThat(read("b:1 --topic orders").exits(0).values("olderRecords")).containsExactly("no", "no");
+
+        brokers.localRecords.put(again.topicPartition(), new DatedOffset(17, OLD));
+        assertThat(read("b:1 --topic orders").exits(7).values("olderRecords")).containsExactlyInAnyOrder("no", "yes");
+    }
+
+    @Test
+    void aTopicWhoseTieringWasTurnedOffIsSearchedInEveryPartition() throws IOException {
+        delete(upload(SegmentState.DELETE_SEGMENT_FINISHED, NEW), "log", "indexes", "rsm-manifest");
+        TopicIdPartition neverTiered = new TopicIdPartition(id.topicId(), 1, "orders");
+        putUntiered(id);
+        putUntiered(neverTiered);
+        brokers.localRecords.put(neverTiered.topicPartition(), new DatedOffset(17, OLD));
+
+        assertThat(read("b:1 --topic orders").exits(7).values("olderRecords")).containsExactly("no", "yes");
+        assertAnswer(read("b:1 --topic orders --partition 0"), "no", "");
+    }
+
+    private void putUntiered(TopicIdPartition partition) {
+        TopicInfo topic = MemoryBrokers.tiered(partition.topic(), "remote.storage.enable=false");
+        brokers.putLog(partition, new PartitionLog(partition.topicPartition(), topic, 1, 0, 0, 50, 50, 100, NEW));
     }
 
     @Test
