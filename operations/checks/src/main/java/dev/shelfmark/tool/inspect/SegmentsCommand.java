@@ -231,7 +231,7 @@ public final class SegmentsCommand extends InspectCommand {
     record Epoch(int epoch, long startOffset, @Nullable Long endOffset) {
         @Override
         public String toString() {
-            return epoch + ":" + startOffset + (endOffset == null ? " (empty)" : "-" + endOffset);
+            return epoch + ":" + startOffset + "-" + (endOffset == null ? startOffset - 1 : endOffset);
         }
     }
 

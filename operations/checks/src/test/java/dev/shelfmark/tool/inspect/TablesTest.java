@@ -195,6 +195,16 @@ final class TablesTest {
     }
 
     @Test
+    void anEpochWithoutRecordsIsOneItemOfACsvList() {
+        AuditFixture.of(shell.store(), "elected", 0)
+                .put(AuditFixture.segment(COPY_SEGMENT_FINISHED, 0, 99, Map.of(3, 0L, 4, 50L, 5, 50L), WEEK));
+
+        Result result = shell.runConfigured("segments --topic elected --output csv --columns leaderEpochs");
+
+        assertThat(result.exits(0).out().lines()).containsExactly("leaderEpochs", "3:0-49 4:50-49 5:50-99");
+    }
+
+    @Test
     void jsonHasListsObjectsAndNumbers() throws IOException {
         String out = shell.runConfigured("segments --topic " + LONG
                         + " --state copy_segment_finished --show-custom-metadata --output json --layout aiven")

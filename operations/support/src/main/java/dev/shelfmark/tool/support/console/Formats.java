@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.support.console;
 
+import com.google.common.collect.Comparators;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -22,6 +23,9 @@ public final class Formats {
 
     private static final DateTimeFormatter EXACT =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
+
+    private static final Instant FIRST = Instant.parse("0001-01-01T00:00:00Z");
+    private static final Instant LAST = Instant.parse("9999-12-31T23:59:59.999Z");
 
     private Formats() {}
 
@@ -69,9 +73,12 @@ public final class Formats {
         return TIME.format(instant) + " UTC";
     }
 
-    /** Formats an instant for programs, always with milliseconds, so that times have one form and sort as text. */
+    /**
+     * Formats an instant for programs, always with milliseconds and a year of four digits, so that times have one form
+     * and sort as text. Later years do occur, because some producers send microseconds as a record's timestamp.
+     */
     public static String exact(Instant instant) {
-        return EXACT.format(instant);
+        return EXACT.format(Comparators.max(FIRST, Comparators.min(instant, LAST)));
     }
 
     /** The day of an instant in UTC. */

@@ -39,6 +39,16 @@ final class ExportsTest {
     }
 
     @Test
+    void aTimestampInMicrosecondsHasTheSameFormAsAnyOther() {
+        List<Instant> times =
+                List.of(Instant.ofEpochMilli(1_700_000_000_000_000L), Instant.ofEpochMilli(Long.MIN_VALUE));
+        String[] expected = {"9999-12-31T23:59:59.999Z", "0001-01-01T00:00:00.000Z"};
+
+        assertThat(print(Format.CSV, times).lines().skip(1)).containsExactly(expected);
+        assertThat(print(Format.JSON, times)).contains(expected);
+    }
+
+    @Test
     void csvProtectsPeoplesTextButSparesOurOwnValues() {
         assertThat(print(Format.CSV, List.of("+1+2", " =A1", "@sum", "-2+3", "-orders.v1", -5, "a,\"b\""))
                         .lines())
