@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -25,12 +26,16 @@ import org.apache.kafka.common.errors.RecordBatchTooLargeException;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.metadata.storage.Formatter;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the preview predicts of the bootstrap records agrees with Kafka's own formatter. */
+@Isolated("sets the locale")
 class BootstrapRecordsTest {
     private static final List<String> USERS = List.of("SCRAM-SHA-512=[name=ada,password=secret]");
     private static final SettingsBackup.Acl ACL = new SettingsBackup.Acl(
@@ -42,10 +47,22 @@ class BootstrapRecordsTest {
             AclOperation.READ,
             AclPermissionType.ALLOW);
 
+    private final Locale locale = Locale.getDefault(Locale.Category.FORMAT);
     private final Path directory;
 
     BootstrapRecordsTest(@TempDir Path directory) {
         this.directory = directory;
+    }
+
+    /** Kafka's formatter would name its directory with the tests' Arabic digits. */
+    @BeforeEach
+    void useAsciiDigits() {
+        Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
+    }
+
+    @AfterEach
+    void restoreTheLocale() {
+        Locale.setDefault(Locale.Category.FORMAT, locale);
     }
 
     @Test
