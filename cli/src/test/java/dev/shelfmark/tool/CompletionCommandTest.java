@@ -53,7 +53,7 @@ class CompletionCommandTest {
 
     @Test
     void commandsOptionsAndValuesAreCompleted() throws IOException {
-        assertThat(complete("shelfmark rep")).containsExactlyInAnyOrder("repair", "report");
+        assertThat(complete("shelfmark rep")).containsExactlyInAnyOrder("repair", "replicas", "report");
         assertThat(complete("shelfmark restore fi")).containsExactly("finish");
         assertThat(complete("shelfmark check --read-d")).containsExactly("--read-data");
         assertThat(complete("shelfmark topics --output J")).containsExactly("JSON");

@@ -412,6 +412,7 @@ abstract class RepairContract extends StoreContract {
     void aRetiredRowIsRestoredAndNotPurged() throws IOException {
         SegmentRecord lost = row(segment(0));
         row(upload(segment(100)));
+        close();
         repair(0);
         assertThat(listed()).containsExactly(100L);
         assertThat(store().listing().history(key))
@@ -419,7 +420,6 @@ abstract class RepairContract extends StoreContract {
                 .hasSize(2);
 
         upload(lost);
-        close();
         repair(0);
 
         open(Retention.NONE, StoreListener.NONE).purgeDeleted(key.clusterId(), 100);
@@ -432,6 +432,7 @@ abstract class RepairContract extends StoreContract {
         SegmentRecord contested = row(segment(0));
         row(segment(100));
         row(upload(segment(200)));
+        close();
         beforeCommit = () -> {
             beforeCommit = () -> {};
             report(update(contested, DELETE_SEGMENT_STARTED));

@@ -137,8 +137,7 @@ public final class HistoryCommand extends InspectCommand {
     private Filter changes(CatalogueReader reader) {
         Filter changes = reader.filter(filter()).states(states);
         changes = segmentId == null ? changes : changes.segment(TextualId.of(segmentId));
-        changes = since == null ? changes : changes.since(since);
-        return until == null ? changes : changes.until(until);
+        return Period.narrow(changes, since, until);
     }
 
     /** Returns who made a change, in the terms of {@code --broker}. */

@@ -59,9 +59,7 @@ final class SegmentOptions {
                     "--state DELETE_SEGMENT_FINISHED needs a store, because only Shelfmark's catalogue keeps"
                             + " deleted segments");
         }
-        Filter filter = reader.filter(partitions).states(states);
-        filter = since == null ? filter : filter.since(since);
-        filter = until == null ? filter : filter.until(until);
+        Filter filter = Period.narrow(reader.filter(partitions).states(states), since, until);
         return olderThan == null ? filter : filter.olderThan(olderThan);
     }
 }

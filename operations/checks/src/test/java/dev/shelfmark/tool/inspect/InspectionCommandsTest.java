@@ -321,4 +321,14 @@ final class InspectionCommandsTest {
                         .skip(1))
                 .hasSize(5);
     }
+
+    @Test
+    void swappedTimesAreRefused() {
+        for (String command : List.of("segments", "topics", "history")) {
+            assertThat(shell.runConfigured(command + " --since 1d --until 2d")
+                            .exits(2)
+                            .err())
+                    .contains("swap");
+        }
+    }
 }
