@@ -21,7 +21,7 @@ public final class NextSteps {
                     + " taken over, point the brokers and this command at that server";
 
     public static final String FOR_FOREIGN_BROKER =
-            "if another cluster has the same id, for example a copy made from snapshots, stop it"
+            "if another cluster has the same id, for example a clone made from snapshots, stop it"
                     + " now, because it will delete this cluster's objects. That cluster needs its own"
                     + " catalogue, and its own bucket or prefix. If you removed a broker without shutting it"
                     + " down cleanly, run 'shelfmark state forget-broker'";

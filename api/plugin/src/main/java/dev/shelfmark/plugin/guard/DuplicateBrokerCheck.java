@@ -103,7 +103,7 @@ final class DuplicateBrokerCheck {
         String found = "another process is running as broker " + broker.brokerId() + " of cluster " + broker.clusterId()
                 + ": " + rival + "; this one is " + broker.process() + ". ";
         String ofCopies =
-                "If one of them belongs to another cluster with the same id, such as a copy for tests, give that"
+                "If one of them belongs to another cluster with the same id, such as a clone for tests, give that"
                         + " cluster a catalogue and a bucket or prefix of its own (docs/guides/clones.md#clone-a-cluster). ";
         return switch (rivalry) {
             case NONE -> Optional.empty();

@@ -65,7 +65,7 @@ final class IdentityCheck {
                     + stored + ", and the file " + checkpoints.path() + " says " + seen.counter()
                     + "). Either another process is running as broker " + id + " of cluster " + broker.clusterId()
                     + ", or the disks are an"
-                    + " older copy. If this is a copy for tests, give it a catalogue and a bucket or prefix of its own"
+                    + " older copy. If this is a clone for tests, give it a catalogue and a bucket or prefix of its own"
                     + " (docs/guides/clones.md#clone-a-cluster). If you have restored the disks on purpose, remove the file";
             return Optional.of(refusal(Refusal.Kind.OLDER_DISKS, now, reason));
         }

@@ -46,7 +46,7 @@ record CopyProbe(CheckSession session, ConsistencyChecker checker, Brokers broke
         } catch (CommandException e) {
             return session.trustsBucket()
                     ? Optional.empty()
-                    : Optional.of("the command cannot tell these brokers from those of a copy: " + e.getMessage()
+                    : Optional.of("the command cannot tell these brokers from those of a clone: " + e.getMessage()
                             + ". If that lasts, " + ClusterIdentity.CHECK_FIRST + ", and add --trust-bucket");
         }
     }
@@ -81,7 +81,7 @@ record CopyProbe(CheckSession session, ConsistencyChecker checker, Brokers broke
         }
         if (!logs.isEmpty() && !isAnyRefused) {
             session.progress()
-                    .warning("the command cannot tell these brokers from those of a copy: no leader was seen"
+                    .warning("the command cannot tell these brokers from those of a clone: no leader was seen"
                             + " to stop its tiered reads for this repair");
         }
         return Optional.empty();

@@ -187,8 +187,8 @@ public final class RepairCommand extends ToolCommand {
                     .warning("the catalogue has no rows of cluster "
                             + checker.clusterId() + ", so the command cannot tell who owns the objects in "
                             + index.bucket()
-                            + ". If this cluster is a copy of one that is still running, they belong to the original,"
-                            + " and this cluster's retention and topic deletions would delete them. A copy needs a"
+                            + ". If this cluster is a clone of one that is still running, they belong to the original,"
+                            + " and this cluster's retention and topic deletions would delete them. A clone needs a"
                             + " bucket or prefix of its own: see docs/guides/clones.md#clone-a-cluster");
         }
     }

@@ -92,7 +92,7 @@ record RepairPlanner(
                     ? "TOPIC --age 0s"
                     : Shell.quote(String.join(",", plan.topicsToRetire()));
             new WrongBucketCheck(checker, index, CatalogueMode.IN_USE)
-                    .require(". It also has segments without a row, which a running copy of the cluster may have"
+                    .require(". It also has segments without a row, which a running clone of the cluster may have"
                             + " uploaded, so nothing was changed. If the missing objects are lost for good, add --retire "
                             + topics);
         }

@@ -158,7 +158,7 @@ final class CopyProbeTest extends TieredCluster {
     }
 
     private void assertRepairedWithAWarning() {
-        assertThat(repair(" --yes").exits(0).warnings()).anyMatch(line -> line.contains("from those of a copy"));
+        assertThat(repair(" --yes").exits(0).warnings()).anyMatch(line -> line.contains("from those of a clone"));
         assertThat(state(withoutRow)).isEqualTo(COPY_SEGMENT_FINISHED);
     }
 }

@@ -55,8 +55,8 @@ public enum Advice {
                 "Restore the objects from the archive, an earlier version or a copy. If you"
                         + " cannot, move each consumer group past the segment once it has read up to it.";
             case OUTSIDE_LOG ->
-                "If these brokers are a copy of another cluster, the segment belongs to the original,"
-                        + " and the copy needs its own bucket or prefix. If disks were lost, restore the newest ones if"
+                "If these brokers are a clone of another cluster, the segment belongs to the original,"
+                        + " and the clone needs its own bucket or prefix. If disks were lost, restore the newest ones if"
                         + " you can. Keep the objects, because they may be the only copy of their records.";
             case ONLY_LOCAL ->
                 "Set the topic's local.retention.ms and local.retention.bytes to -2 immediately, and"

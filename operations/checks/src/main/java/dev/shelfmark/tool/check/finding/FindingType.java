@@ -69,7 +69,7 @@ public enum FindingType {
             "A segment contains records that are not in the brokers' log, so it may be their only copy. This happens"
                     + " after an unclean leader election, or when the brokers' disks are lost or restored from a snapshot.",
             "First " + ClusterIdentity.CHECK_FIRST
-                    + ". If these brokers are a copy, the segment belongs to the original, and the copy needs"
+                    + ". If these brokers are a clone, the segment belongs to the original, and the clone needs"
                     + " its own database and bucket. If disks were lost, restore the newest ones if you can. Otherwise, save"
                     + " the objects elsewhere if you need their records, and then retire the row and delete the objects."),
     ONLY_LOCAL(

@@ -161,7 +161,7 @@ public final class LogStartCheck {
                     + ", which is in no known segment, so the broker seems to use other metadata than this command";
             return Finding.of(FindingCause.NOT_EXAMINED, finding.place(), detail)
                     .withAdvice(
-                            "Make sure that the catalogue belongs to these brokers, and not to a copy of their cluster.");
+                            "Make sure that the catalogue belongs to these brokers, and not to a clone of their cluster.");
         }
         // A probe also finds nothing if the records lack timestamps, so that result counts only with the bucket's.
         boolean foundNothing = probe.result() == ReadProbe.Result.NOT_FOUND;

@@ -120,7 +120,7 @@ public final class OrphanRules {
             return possibleLastCopy(
                     FindingCause.OBJECT_OF_UNKNOWN_TOPIC,
                     objects,
-                    why + " here, but a copy of the cluster may have uploaded it");
+                    why + " here, but a clone of the cluster may have uploaded it");
         }
         return orphan(objects, why);
     }

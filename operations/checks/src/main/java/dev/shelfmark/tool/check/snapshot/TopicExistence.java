@@ -17,7 +17,7 @@ public enum TopicExistence {
     DELETED,
     /**
      * The brokers do not have the topic, but its rows have changed recently. Its deletion may still be in progress, or
-     * a copy of the cluster may be using it.
+     * a clone of the cluster may be using it.
      */
     RECENTLY_DELETED,
     /** Like {@link #RECENTLY_DELETED}, but the deletion has made no progress for {@code --stalled-after}. */

@@ -227,7 +227,7 @@ public final class Topics {
 
     /**
      * Marks a deleted topic as recently deleted if a broker has recently changed this partition. Such a change means
-     * that the deletion is in progress, or that a copy of the cluster has the topic.
+     * that the deletion is in progress, or that a clone of the cluster has the topic.
      */
     private void markRecentIfChanged(PartitionKey key, List<SegmentRecord> stored, CheckOptions options, Instant now) {
         ListedPartition summary = Objects.requireNonNull(partitions.get(key));

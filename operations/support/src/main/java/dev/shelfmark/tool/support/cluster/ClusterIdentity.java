@@ -53,13 +53,13 @@ public record ClusterIdentity(CatalogueStore store, Brokers brokers) {
     public static final String ADVICE_FOR_RUNNING_CLUSTERS =
             "If you have just removed the plugin after a rollback, or replaced or removed a broker, wait five minutes,"
                     + " because a process counts for that long after it has stopped. Two clusters may share this id and"
-                    + " this database if the refusal lasts longer. Find out which of them is the copy, and stop its brokers."
-                    + " Give the copy a database and logins of its own, both in its brokers' settings and in its"
+                    + " this database if the refusal lasts longer. Find out which of them is the clone, and stop its brokers."
+                    + " Give the clone a database and logins of its own, both in its brokers' settings and in its"
                     + " configuration file for this command (docs/guides/clones.md#clone-a-cluster)";
 
     /** Comes before any advice to give up rows or to trust a bucket, because a copy's view of the original looks like damage. */
     public static final String CHECK_FIRST =
-            "check that the brokers, the bucket and the database belong together, rather than to a cluster and its copy";
+            "check that the brokers, the bucket and the database belong together, rather than to a cluster and its clone";
 
     private static final Set<Refusal.Kind> PAUSES_OF_A_COPY =
             Set.of(Refusal.Kind.DUPLICATE_BROKER, Refusal.Kind.FOREIGN_PROCESS, Refusal.Kind.OLDER_DISKS);
@@ -159,8 +159,10 @@ public record ClusterIdentity(CatalogueStore store, Brokers brokers) {
         Set<Integer> active = heartbeats.isEmpty() ? Set.of() : activeAmong(heartbeats, brokers.registeredBrokers());
         return active.isEmpty() || brokers.brokerSettings(active).keySet().containsAll(active)
                 ? Optional.empty()
-                : Optional.of("the command cannot tell this cluster from a copy that runs without the plugin, because a"
-                        + " broker did not answer in time, or hides its settings from this login. " + Acls.ADVICE);
+                : Optional.of(
+                        "the command cannot tell this cluster from a clone that runs without the plugin, because a"
+                                + " broker did not answer in time, or hides its settings from this login. "
+                                + Acls.ADVICE);
     }
 
     /** Other checks report heartbeats that cannot be read, and a repair must be able to go on without them. */
