@@ -155,7 +155,7 @@ final class RolesTest {
         grantsOfAnUpgrade();
         database.execute("create role dashboard in role shelfmark_auditor");
         // As an earlier release has left the schema.
-        database.execute("drop view shelfmark_audit.clusters");
+        database.execute("drop view shelfmark_audit.history");
         database.execute("update shelfmark.schema_history set checksum = 1 where description = 'audit views'");
         try (CatalogueStore store = database.store(JdbcStoreConfig.USER, BROKER, JdbcStoreConfig.PASSWORD, BROKER)) {
             store.verify();
@@ -163,8 +163,8 @@ final class RolesTest {
         }
 
         assertThat(grantsOfAnUpgrade())
-                .containsExactly("privileges of an auditor: shelfmark_auditor (select on shelfmark_audit.clusters)");
-        database.execute("set role dashboard; select * from shelfmark_audit.clusters");
+                .containsExactly("privileges of an auditor: shelfmark_auditor (select on shelfmark_audit.history)");
+        database.execute("set role dashboard; select * from shelfmark_audit.history");
     }
 
     @Test
