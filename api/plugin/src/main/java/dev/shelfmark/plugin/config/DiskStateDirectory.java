@@ -26,6 +26,9 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class DiskStateDirectory implements StateDirectory {
 
+    /** Enough for the largest journal of a broker with a million replicas. */
+    private static final long MOST_MIB = 256;
+
     private final Path path;
     private final boolean isLogDirectory;
 
@@ -50,6 +53,10 @@ final class DiskStateDirectory implements StateDirectory {
                 unreachable.add(name);
             }
             return Optional.empty();
+        }
+        if (Files.size(file) > MOST_MIB << 20) {
+            throw new IOException(
+                    "it is larger than the limit of " + MOST_MIB + " MiB, so this broker has not written it");
         }
         // Unlike Files.readAllLines, this tolerates the invalid UTF-8 that a torn write can leave.
         return Optional.of(new String(Files.readAllBytes(file), StandardCharsets.UTF_8)

@@ -3,6 +3,7 @@ package dev.shelfmark.tool.migrate.strimzi;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.net.HostAndPort;
+import dev.shelfmark.text.TextFiles;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.FileErrors;
 import java.io.IOException;
@@ -109,7 +110,7 @@ final class KubernetesApi {
     private String read(String name) {
         Path file = serviceAccount.resolve(name);
         try {
-            return Files.readString(file).strip();
+            return TextFiles.text(file, TextFiles.SMALL).strip();
         } catch (IOException e) {
             throw CommandException.usage(
                     "--strimzi needs the pod's service account, but cannot read " + file + ": " + FileErrors.reason(e),
