@@ -1,7 +1,9 @@
 package dev.shelfmark.tool.storage.bucket;
 
 import com.fasterxml.jackson.databind.JavaType;
-import dev.shelfmark.tool.support.console.Json;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.FileErrors;
 import java.io.IOException;
@@ -24,6 +26,11 @@ public final class SpillFile<K, T> implements AutoCloseable {
 
     static final Path DEFAULT_DIRECTORY = Path.of(System.getProperty("java.io.tmpdir"));
 
+    // The mapper for the commands' output rounds times, but a record must come back as it was.
+    private static final ObjectMapper MAPPER = new ObjectMapper()
+            .registerModule(new JavaTimeModule())
+            .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS);
+
     private record Extent(long position, int length) {}
 
     private record Link<T>(T record, @Nullable Extent previous) {}
@@ -35,7 +42,7 @@ public final class SpillFile<K, T> implements AutoCloseable {
 
     public SpillFile(Path directory, Class<T> records) {
         this.directory = directory;
-        this.type = Json.MAPPER.getTypeFactory().constructParametricType(Link.class, records);
+        this.type = MAPPER.getTypeFactory().constructParametricType(Link.class, records);
         try {
             Path name = Files.createTempFile(directory, "shelfmark-", null);
             this.file = new RandomAccessFile(name.toFile(), "rw");
@@ -49,7 +56,7 @@ public final class SpillFile<K, T> implements AutoCloseable {
     /** Appends a record under a key. */
     public void add(K key, T record) {
         try {
-            byte[] json = Json.MAPPER.writeValueAsBytes(new Link<>(record, last.get(key)));
+            byte[] json = MAPPER.writeValueAsBytes(new Link<>(record, last.get(key)));
             long end = file.length();
             file.seek(end);
             file.write(json);
@@ -72,7 +79,7 @@ public final class SpillFile<K, T> implements AutoCloseable {
                 byte[] json = new byte[at.length()];
                 file.seek(at.position());
                 file.readFully(json);
-                Link<T> link = Json.MAPPER.readValue(json, type);
+                Link<T> link = MAPPER.readValue(json, type);
                 records.addFirst(link.record());
                 at = link.previous();
             }
