@@ -217,7 +217,7 @@ class CopiedClusterTest extends MigratingCluster {
         assertThat(run("migrate --dry-run --output json").exits(1).values("cure"))
                 .singleElement()
                 .asString()
-                .containsSubsequence("after a rollback", "wait five minutes", "copy");
+                .containsSubsequence("after a rollback", "wait five minutes", "clone");
 
         shell.now = Shell.NOW.plus(ClusterStatus.SILENCE);
         run("migrate --dry-run").exits(0);
