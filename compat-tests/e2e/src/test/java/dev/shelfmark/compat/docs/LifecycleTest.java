@@ -10,6 +10,7 @@ import dev.shelfmark.tool.Shelfmark;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
+import dev.shelfmark.tool.support.kafka.Groups;
 import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -269,15 +270,18 @@ final class LifecycleTest {
         return printed.toString();
     }
 
-    /** A cluster of the brokers that run, which have all their records on their disks. */
+    /** A cluster of the brokers that run, which have all their records on their disks, and no groups. */
     private Brokers kafka() {
         InvocationHandler answers = (proxy, method, arguments) -> switch (method.getName()) {
             case "clusterId" -> CLUSTER;
             case "registeredBrokers" -> brokers.keySet().stream().collect(Collectors.toMap(id -> id, id -> true));
             case "layout" -> new ClusterLayout(((Brokers) proxy).registeredBrokers(), List.of(), Presence.GONE, true);
             case "metadataTopic" -> Optional.empty();
+            case "groups" -> proxy;
+            case "list" -> Groups.Listing.NONE;
             default -> Map.of();
         };
-        return (Brokers) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Brokers.class}, answers);
+        return (Brokers) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Brokers.class, Groups.class}, answers);
     }
 }
