@@ -43,8 +43,9 @@ abstract class ObjectStorageContract {
             assertThat(storage.list("list/a/0001.")).singleElement().satisfies(object -> {
                 assertThat(object.key()).isEqualTo("list/a/0001.log");
                 assertThat(object.size()).isEqualTo(4);
+                // The storage has a clock of its own. This margin still catches a wrong unit or time zone.
                 assertThat(object.lastModified())
-                        .isBetween(before.minusSeconds(5), Instant.now().plusSeconds(5));
+                        .isBetween(before.minusSeconds(300), Instant.now().plusSeconds(300));
             });
             assertThat(storage.folders("list/")).containsExactlyInAnyOrder("list/a/", "list/ab/");
         }
