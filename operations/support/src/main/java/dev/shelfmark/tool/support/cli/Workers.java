@@ -52,8 +52,9 @@ public final class Workers implements AutoCloseable {
 
     private void receiveAllBut(int left) {
         while (!stopped.getAsBoolean() && !Thread.currentThread().isInterrupted()) {
-            if (results.isEmpty()
-                    || (results.size() <= left && !results.element().isDone())) {
+            // The last result waits even if it is ready, because the threads would be idle while the caller handles it.
+            boolean readyEarly = results.size() > 1 && results.element().isDone();
+            if (results.size() <= left && !readyEarly) {
                 return;
             }
             try {

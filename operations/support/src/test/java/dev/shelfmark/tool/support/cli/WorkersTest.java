@@ -3,6 +3,8 @@ package dev.shelfmark.tool.support.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.shelfmark.retry.Deadline;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +30,20 @@ final class WorkersTest {
             workers.finish();
         }
         assertThat(results).containsExactly(1, 2, 3, 4);
+    }
+
+    @Test
+    void theNextTaskRunsWhileTheCallerHandlesAResultThatWasReadyAtOnce() {
+        CompletableFuture<Thread> worker = new CompletableFuture<Thread>().orTimeout(1, TimeUnit.MINUTES);
+        CompletableFuture<Integer> second = new CompletableFuture<Integer>().orTimeout(20, TimeUnit.SECONDS);
+        try (Workers workers = new Workers(1, 2, () -> false)) {
+            workers.start(() -> worker.complete(Thread.currentThread()), first -> results.add(second.join()));
+            Deadline.in(Duration.ofMinutes(1)).await(() -> worker.join().getState() == Thread.State.WAITING);
+
+            workers.start(() -> second.complete(2), done -> {});
+            workers.finish();
+        }
+        assertThat(results).containsExactly(2);
     }
 
     @Test
