@@ -6,6 +6,7 @@ import dev.shelfmark.tool.support.failure.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,22 +14,26 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BinaryOperator;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
-import picocli.CommandLine.Help;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Model.UsageMessageSpec;
 
-/** {@code docs/reference/command.md} shows the help as it is; {@code -Dshelfmark.docs=write} brings it up to date. */
+/** {@code docs/reference/command.md} has every option of the help; {@code -Dshelfmark.docs=write} brings it up to date. */
 class CommandDocumentationTest {
 
     private static final Path DOCUMENT = Path.of("..", "docs", "reference", "command.md");
     private static final String TABLE = "\n| argument | meaning |\n|---|---|\n";
+    private static final Set<String> ABOUT_THE_FILE = Set.of("--config", "--user", "--password-file");
+    private static final Pattern KEY = Pattern.compile(" In the file: (\\S+)\\.(?= )");
+    private static final Pattern EXIT_CODE = Pattern.compile("The exit code .*?\\.(?= |$)");
     private static final String GENERATED = "<!-- From here on generated from the command's own help. -->\n";
 
     @Test
@@ -134,55 +139,64 @@ class CommandDocumentationTest {
     }
 
     private static String generated() {
+        Set<String> shared = sharedRows();
         StringBuilder text = new StringBuilder("\n## Exit codes\n\n| code | meaning |\n|---|---|\n");
         for (ExitCode exitCode : ExitCode.values()) {
-            text.append("| ")
-                    .append(exitCode.code())
-                    .append(" | ")
-                    .append(exitCode.meaning())
-                    .append(" |\n");
+            text.append("| " + exitCode.code() + " | " + exitCode.meaning() + " |\n");
         }
+        Set<String> keys = new TreeSet<>();
+        StringBuilder others = new StringBuilder();
+        for (String row : shared) {
+            Matcher key = KEY.matcher(row);
+            if (key.find()) {
+                keys.add("| `" + key.group(1).replace("\\", "") + "` " + key.replaceFirst(""));
+            } else {
+                others.append(row);
+            }
+        }
+        text.append("\n## Options that the file can set\n\n| key | argument | meaning |\n|---|---|---|\n"
+                + String.join("", keys));
+        text.append(
+                "\n## Shared options\nEach command lists those that it takes, apart from the options that name the file, the login, the brokers and the bucket.\n"
+                        + TABLE + others);
+        commands().forEach((name, command) -> {
+            if (command.getParent() != null) {
+                text.append("\n## `" + name + "`\n" + section(command, shared));
+            }
+        });
+        return text.toString();
+    }
+
+    /** Returns the rows that several commands have. Of a name with two such meanings, only the commoner one is shared. */
+    private static Set<String> sharedRows() {
         Map<String, Long> uses = commands().values().stream()
                 .flatMap(command -> arguments(command).stream())
                 .filter(ArgSpec::isOption)
                 .collect(Collectors.groupingBy(CommandDocumentationTest::row, TreeMap::new, Collectors.counting()));
         uses.values().removeIf(count -> count < 2);
-        // A name with two meanings is explained at each command.
-        Map<String, List<String>> byName =
-                uses.keySet().stream().collect(Collectors.groupingBy(row -> row.split("[` ]+", 3)[1]));
-        byName.values().stream()
-                .filter(rows -> rows.size() > 1)
-                .flatMap(List::stream)
-                .forEach(uses::remove);
-        text.append("\n## Shared options\n\nEvery command takes `--help`, and names below which of these it takes.\n")
-                .append(TABLE);
-        uses.keySet().forEach(text::append);
-        commands()
-                .forEach((name, command) ->
-                        text.append("\n## `" + name + "`\n").append(section(command, uses.keySet())));
-        return text.toString();
+        return new TreeSet<>(uses.keySet().stream()
+                .collect(Collectors.toMap(
+                        row -> row.split("[` ]+", 3)[1],
+                        row -> row,
+                        BinaryOperator.maxBy(Comparator.comparing(row -> uses.getOrDefault(row, 0L)))))
+                .values());
     }
 
+    /** The rest of the description and the examples are left to the help and the guides, but scripts rely on exit codes. */
     private static String section(CommandLine command, Set<String> sharedRows) {
-        UsageMessageSpec usage = command.getCommandSpec().usageMessage();
-        usage.autoWidth(false).exitCodeListHeading("").exitCodeList(Map.of());
-        if (command.getParent() == null) {
-            return "\n```text\n" + command.getUsageMessage(Ansi.OFF) + "```\n";
-        }
+        String[] description = command.getCommandSpec().usageMessage().description();
+        StringBuilder text = new StringBuilder(description[0].split("(?<!^Experimental)\\.( |$)", 2)[0] + ".");
+        EXIT_CODE.matcher(String.join(" ", description)).results().forEach(found -> text.append(" " + found.group()));
         StringBuilder own = new StringBuilder();
-        StringJoiner shared =
-                new StringJoiner("`, `", "\n[Shared options](#shared-options): `", "`.\n").setEmptyValue("");
+        StringJoiner shared = new StringJoiner("`, `", "\nShared options: `", "`.\n").setEmptyValue("");
         for (ArgSpec argument : arguments(command)) {
-            if (argument instanceof OptionSpec option && sharedRows.contains(row(option))) {
-                shared.add(option.longestName());
-            } else {
+            if (!(argument instanceof OptionSpec option && sharedRows.contains(row(option)))) {
                 own.append(row(argument));
+            } else if (!KEY.matcher(row(option)).find() && !ABOUT_THE_FILE.contains(option.longestName())) {
+                shared.add(option.longestName());
             }
         }
-        usage.width(120);
-        Help help = new Help(command.getCommandSpec(), Help.defaultColorScheme(Ansi.OFF));
-        return "\n```text\n" + help.description() + help.footer() + "```\n" + (own.isEmpty() ? "" : TABLE + own)
-                + shared;
+        return text.toString().replace("_", "\\_") + "\n" + (own.isEmpty() ? "" : TABLE + own) + shared;
     }
 
     private static List<ArgSpec> arguments(CommandLine command) {

@@ -19,6 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
+import picocli.CommandLine.Help;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.ParameterException;
 
@@ -51,9 +52,7 @@ class DocumentedCommandsTest {
             String text = Files.readString(page);
             for (String line : lines(text)) {
                 commands++;
-                // The generated help breaks long lines anywhere.
-                wrong(line, page.endsWith("command.md"))
-                        .ifPresent(why -> wrong.add(page.getFileName() + ": shelfmark " + line + ": " + why));
+                wrong(line, false).ifPresent(why -> wrong.add(page.getFileName() + ": shelfmark " + line + ": " + why));
             }
             Matcher inline = INLINE.matcher(BLOCK.matcher(text).replaceAll(""));
             while (inline.find()) {
@@ -64,6 +63,22 @@ class DocumentedCommandsTest {
         }
         assertThat(wrong).isEmpty();
         assertThat(commands).as("command lines that were found").isGreaterThan(80);
+    }
+
+    @Test
+    void everyExampleOfTheHelpIsUnderstood() {
+        List<String> examples = lines("```\n" + footers(parser) + "```");
+
+        assertThat(examples)
+                .hasSizeGreaterThan(30)
+                .allSatisfy(line -> assertThat(wrong(line, false)).as(line).isEmpty());
+    }
+
+    private static String footers(CommandLine command) {
+        StringBuilder text =
+                new StringBuilder(new Help(command.getCommandSpec(), Help.defaultColorScheme(Help.Ansi.OFF)).footer());
+        command.getSubcommands().values().forEach(below -> text.append(footers(below)));
+        return text.toString();
     }
 
     @Test

@@ -48,7 +48,10 @@ public final class StateSetCommand extends ToolCommand {
     @Parameters(index = "0", paramLabel = "CLUSTER", description = "The cluster's id.")
     private String clusterId = "";
 
-    @Parameters(index = "1", paramLabel = "STATE", description = "One of the states above, in upper or lower case.")
+    @Parameters(
+            index = "1",
+            paramLabel = "STATE",
+            description = "The new state: recovering, ready or importing, in upper or lower case.")
     private ClusterState next = ClusterState.IMPORTING;
 
     @Option(

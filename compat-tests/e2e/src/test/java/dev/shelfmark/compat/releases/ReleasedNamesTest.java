@@ -171,12 +171,17 @@ class ReleasedNamesTest {
         found(page("reference/configuration.md"), "(?m)^\\| `([^`]+)`").forEach(key -> names.add("setting " + key));
         found(page("reference/metrics.md"), "`(shelfmark_\\w+)`").forEach(metric -> names.add("metric " + metric));
         found(page("reference/findings.md"), "(?m)^\\| `([A-Z_]+)`").forEach(kind -> names.add("kind " + kind));
-        for (String section : found(page("reference/command.md"), "(?ms)^#+ `(shelfmark .*?)(?=^#+ `|\\z)")) {
-            String command = section.substring(0, section.indexOf('`'));
-            names.add(command);
-            found(section, "`(--[\\w-]+)").forEach(option -> names.add(command + " " + option));
-        }
+        PARSER.getSubcommands().values().forEach(command -> addNames(command, names));
         return names;
+    }
+
+    private static void addNames(CommandLine command, Set<String> names) {
+        String name = command.getCommandSpec().qualifiedName();
+        names.add(name);
+        command.getCommandSpec().options().stream()
+                .filter(option -> !option.hidden() && !option.inherited() && !option.usageHelp())
+                .forEach(option -> names.add(name + " " + option.longestName()));
+        command.getSubcommands().values().forEach(below -> addNames(below, names));
     }
 
     private static String page(String name) throws IOException {
