@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 /** {@code docs/reference/output.md} has a table for each constant list of columns, with the same fields in the same order. */
 final class OutputFieldsTest {
 
-    private static final Pattern FIELD = Pattern.compile("(?m)^\\| `(\\w+)` \\|");
+    /** The sentence with a row's first fields, and the first cell of each line of the table. */
+    private static final Pattern FIELDS = Pattern.compile("(?m)A row begins with [^.]*|^\\|[^|]*");
+
+    private static final Pattern NAME = Pattern.compile("`(\\w+)`");
 
     @Test
     void everyFieldOfEveryCommandIsDocumented() throws Exception {
@@ -25,9 +28,10 @@ final class OutputFieldsTest {
                         Files.readString(Path.of("../docs/reference/output.md")).split("\n## ", -1))
                 // A section about a command has its name in the heading.
                 .filter(section -> section.startsWith("`"))
-                .map(section -> FIELD.matcher(section)
+                .map(section -> FIELDS.matcher(section)
                         .results()
-                        .map(row -> row.group(1))
+                        .flatMap(fields -> NAME.matcher(fields.group()).results())
+                        .map(name -> name.group(1))
                         .toList())
                 .toList();
 

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /**
  * What {@code assess} has found. The component names are also the field names in the JSON output, which
- * docs/guides/assess.md explains.
+ * docs/reference/output.md explains.
  *
  * @param bucketCompared whether the findings include the bucket's objects
  * @param notExamined the parts that could not be examined, each with the reason

@@ -198,7 +198,7 @@ class AssessCommandTest extends MigratingCluster {
     void everyFieldOfItsJsonIsDocumented() throws IOException {
         smallCluster();
         shell.brokers.retentionMs = 1_000;
-        String page = Files.readString(Path.of("../docs/guides/assess.md"));
+        String page = Files.readString(Path.of("../docs/reference/output.md"));
 
         assertThat(Pattern.compile("\"(\\w+)\":").matcher(json(1).toString()).results())
                 .isNotEmpty()
