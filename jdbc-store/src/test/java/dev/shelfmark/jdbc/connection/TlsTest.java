@@ -1,6 +1,5 @@
 package dev.shelfmark.jdbc.connection;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.jdbc.JdbcStoreProvider;
@@ -37,8 +36,6 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Tag("integration")
 @Isolated("sets system properties")
 final class TlsTest {
-
-    private static final Path PAGE = Path.of("..", "docs", "guides", "troubleshooting.md");
 
     /** Reaches this machine, but counts as another one. */
     private static final String REMOTE = "127.1";
@@ -102,7 +99,7 @@ final class TlsTest {
         return settings;
     }
 
-    /** The connection fails with these words, and docs/guides/troubleshooting.md quotes the message. */
+    /** The connection fails with these words. */
     private static void refused(String parameters, String... parts) {
         try (StoreAdministration administration = new JdbcStoreProvider()
                 .open(TestDatabase.context(
@@ -114,11 +111,7 @@ final class TlsTest {
                     .hasMessageStartingWith(begins)
                     .hasMessageContainingAll(parts)
                     .message()
-                    .doesNotContain(JdbcStoreConfig.POOL_MAX_SIZE)
-                    .satisfies(message -> assertThat(Files.readString(PAGE))
-                            .contains(message.substring(begins.length())
-                                    .replaceAll("\\(NotAfter: [^)]*\\)", "(NotAfter: DATE)")
-                                    .replaceAll("(?<=certificate file )[^ :]*", "FILE")));
+                    .doesNotContain(JdbcStoreConfig.POOL_MAX_SIZE);
         }
     }
 

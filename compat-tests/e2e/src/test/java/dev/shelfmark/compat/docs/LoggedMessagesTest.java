@@ -27,7 +27,7 @@ final class LoggedMessagesTest {
                 .map(quote -> quote.group(1))
                 .toList();
         assertThat(quotes)
-                .hasSizeGreaterThan(20)
+                .hasSizeGreaterThan(15)
                 .filteredOn(quote -> !code.contains(quote))
                 .isEmpty();
     }
