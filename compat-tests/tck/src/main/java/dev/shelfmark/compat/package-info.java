@@ -3,7 +3,7 @@
  *
  * <p>To test a store, implement {@link dev.shelfmark.compat.harness.StoreBackEnd} and extend
  * {@link dev.shelfmark.compat.StoreSuite} and {@link dev.shelfmark.compat.PluginSuite}. See
- * {@code docs/development/compatibility-suite.md}.
+ * {@code docs/development/testing.md#test-your-own-store}.
  */
 @NullMarked
 package dev.shelfmark.compat;

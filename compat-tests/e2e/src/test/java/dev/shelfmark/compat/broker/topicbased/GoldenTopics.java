@@ -25,8 +25,15 @@ import org.awaitility.Awaitility;
 
 /**
  * Records what a Kafka version writes to {@code __remote_log_metadata}: uploads, several leader epochs, retention, a
- * deleted topic and an unfinished upload. The import's tests read the result. See docs/development/compatibility-suite.md for how
- * to run this program.
+ * deleted topic and an unfinished upload. {@code GoldenTopicTest} imports each recording, and compares every answer with
+ * Kafka's cache. To record a new version, fetch its jars and run this program:
+ *
+ * <pre>
+ * bin/test-kafka 4.5.0
+ * java -cp "compat-tests/e2e/target/test-classes:$(cat compat-tests/e2e/target/class-path)" \
+ *     dev.shelfmark.compat.broker.topicbased.GoldenTopics compat-tests/kafka-broker/target/releases/kafka-4.5.0 \
+ *     migration-tool/src/test/resources/golden/kafka-4.5.0.txt
+ * </pre>
  */
 public final class GoldenTopics {
 

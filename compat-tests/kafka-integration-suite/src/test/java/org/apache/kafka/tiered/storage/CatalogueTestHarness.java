@@ -9,7 +9,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Runs one of Kafka's tests on brokers that keep their metadata in the catalogue. */
+/**
+ * Runs one of Kafka's tests on brokers that keep their metadata in the catalogue. Kafka's classes are final, so this class
+ * wraps one of them, runs its steps, and changes only the manager in the brokers' properties.
+ */
 abstract class CatalogueTestHarness extends TieredStorageTestHarness {
 
     @RegisterExtension

@@ -18,7 +18,13 @@ import org.apache.kafka.tiered.storage.integration.ReassignReplicaShrinkTest;
 import org.apache.kafka.tiered.storage.integration.RollAndOffloadActiveSegmentTest;
 import org.junit.jupiter.api.Nested;
 
-/** Kafka's own tests of tiered storage. Each runs twice, for the classic consumer protocol and for the new one. */
+/**
+ * Kafka's own tests of tiered storage. Each runs twice, for the classic consumer protocol and for the new one. To run only
+ * one, give Maven {@code -Dtest='KafkaTieredStorageTest$DeleteTopic'}.
+ *
+ * <p>Several tests count the reads of the remote storage exactly, so they fail if the consumer repeats a fetch. That also
+ * happens in Kafka's own build (KAFKA-17998).
+ */
 final class KafkaTieredStorageTest {
 
     @Nested
