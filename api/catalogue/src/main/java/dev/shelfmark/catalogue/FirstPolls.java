@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * poll. {@link FollowedPartitions} handles the later polls.
  *
  * <p>Besides the summary, we read the recent segments that the {@link PartitionGuard} writes to the broker's journal
- * before the poll is answered. The result is kept only until that poll. Thread-safe.
+ * before the poll is answered. They cannot be written in advance, because only Kafka's call shows which epoch is in this
+ * replica's log. The result is kept only until that poll. Thread-safe.
  */
 final class FirstPolls implements SetReader.Purpose {
 

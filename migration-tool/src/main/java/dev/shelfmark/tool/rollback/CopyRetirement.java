@@ -36,7 +36,9 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Retires the rows of second copies, so that the export leaves them out. Their objects stay in the bucket.
+ * Retires the rows of second copies, so that the export leaves them out. Their objects stay in the bucket. If
+ * the export merely skipped them, the topic and the catalogue would disagree, both in the comparison and when a later
+ * migration imports only the topic's newer records.
  *
  * <p>This has to precede the export. When a copy finishes in Kafka's cache, it evicts the segments that it overlaps, and
  * deleting it later does not bring them back.

@@ -1,5 +1,5 @@
 /**
- * Decides whether this broker may use the database that it has reached. docs/design/refusals.md numbers the rules, and
+ * Decides whether this broker may use the database that it has reached. docs/design/refusals.md lists the rules, and
  * gives the mistake that each protects against.
  *
  * <p>Begin with {@code DatabaseCheck}, which evaluates each poll. It asks {@code AdmissionRules} whether this is the

@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The classes, methods and packages that ARCHITECTURE.md and the design pages name in backticks exist. */
+/** The classes, methods and packages that the pages for maintainers name in backticks exist. */
 final class DocumentedClassesTest {
 
     private static final List<String> PAGES = List.of(
@@ -20,8 +20,10 @@ final class DocumentedClassesTest {
             "design/internals.md",
             "design/kafka-assumptions.md",
             "design/why-the-bridge-is-safe.md",
-            "design/unknown-outcomes.md",
-            "design/reliability.md");
+            "design/failovers.md",
+            "design/refusals.md",
+            "design/reliability.md",
+            "development/testing.md");
 
     /** Matches {@code Name}, {@code Name.member} and {@code Name.member()}, but no constants. */
     private static final Pattern CLASS = Pattern.compile("`([A-Z]\\w*[a-z]\\w*)(?:\\.(\\w+))?(?:\\([^`]*\\))?`");

@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>None of its partitions has a row, live or deleted, an entry in the history, a quarantine or a listed object.
  *   <li>None of its partitions has begun a new generation in the last day. Deleting a topic begins one.
  * </ul>
+ *
+ * <p>With the brokers of a clone, we may still remove the summary of an idle partition that exists in the original. No
+ * record is lost, because that partition had no rows, and its leader replays or quarantines it as after a failover.
  */
 record SummaryRemoval(CheckSession session, ConsistencyChecker checker) {
     /**
