@@ -124,7 +124,7 @@ public final class RlmmConfig {
                         30_000L,
                         atLeastMs(100),
                         MEDIUM,
-                        "How long a write about a copied or deleted segment may take, in milliseconds, retries "
+                        "How long a write about an uploaded or deleted segment may take, in milliseconds, retries "
                                 + "included. After that the write fails, and the broker tries again with its next "
                                 + "task.")
                 .define(
@@ -176,7 +176,7 @@ public final class RlmmConfig {
                         BOOLEAN,
                         true,
                         LOW,
-                        "Whether the plugin leaves segments out of the lists that Kafka's retention gets, so that `retention.bytes` deletes no more than it should, for example while deletions fail. If this is false, retention gets its lists unchanged, as with Kafka's own manager, the copy task sees the copies of expired records too, and `shelfmark check` prints a note. Restoring a database backup can then lose records, unless you first lift `retention.bytes` (docs/guides/recovery.md). A leader that is cut off from Kafka then goes on deleting, too. Joins are no longer noted or reported, and a late leader deletes tiered records at once, so replace any late replicas first (docs/guides/late-replicas.md).")
+                        "Whether the plugin leaves segments out of the lists that Kafka's retention gets, so that `retention.bytes` deletes no more than it should, for example while deletions fail. If this is false, retention gets its lists unchanged, as with Kafka's own manager, Kafka's task for uploads sees second copies of expired records too, and `shelfmark check` prints a note. Restoring a database backup can then lose records, unless you first lift `retention.bytes` (docs/guides/recovery.md). A leader that is cut off from Kafka then goes on deleting, too. Joins are no longer noted or reported, and a late leader deletes tiered records at once, so replace any late replicas first (docs/guides/late-replicas.md).")
                 .define(
                         MIGRATION_LEASE_MS,
                         LONG,

@@ -116,7 +116,13 @@ class ConfigurationDocTest {
 
     private static String valuesOf(ConfigDef.ConfigKey key) {
         String type = key.type.name().toLowerCase(Locale.ROOT);
-        return key.validator == null ? type : type + ", " + cell(key.validator.toString());
+        if (key.validator == null) {
+            return type;
+        }
+        // A validator's description implies the type. Kafka prints a range as [1,...,64] or [1000,...].
+        return cell(key.validator.toString())
+                .replaceFirst("^\\[(\\d+),\\.{3},(\\d+)]$", "$1 to $2")
+                .replaceFirst("^\\[(\\d+),\\.{3}]$", "$1 or more");
     }
 
     private static String cell(String text) {
