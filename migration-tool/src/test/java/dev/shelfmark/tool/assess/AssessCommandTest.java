@@ -198,7 +198,8 @@ class AssessCommandTest extends MigratingCluster {
     void everyFieldOfItsJsonIsDocumented() throws IOException {
         smallCluster();
         shell.brokers.retentionMs = 1_000;
-        String page = Files.readString(Path.of("../docs/reference/output.md"));
+        String page = Files.readString(Path.of("../docs/reference/output.md"))
+                .split("## What `assess` prints|## The SQL", -1)[1];
 
         assertThat(Pattern.compile("\"(\\w+)\":").matcher(json(1).toString()).results())
                 .isNotEmpty()
