@@ -2,6 +2,7 @@ package dev.shelfmark.tool.check.finding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.tool.support.cluster.ClusterIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -98,6 +99,9 @@ final class FindingTypeTest {
     }
 
     private static String withLinks(String text) {
-        return text.replaceAll("docs/(\\w+/([\\w-]+\\.md)(#[\\w-]+)?)", "[$2](../$1)");
+        return text.replace(
+                        ClusterIdentity.CHECK_FIRST,
+                        "[check that your configuration file does not mix two clusters](../guides/clones.md#check-that-a-configuration-file-belongs-together)")
+                .replaceAll("docs/(\\w+/([\\w-]+\\.md)(#[\\w-]+)?)", "[$2](../$1)");
     }
 }
