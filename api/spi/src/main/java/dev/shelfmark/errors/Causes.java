@@ -32,7 +32,12 @@ public final class Causes {
         String type = root.getClass().getSimpleName();
         return root.getMessage() == null
                 ? type
-                : type + ": " + root.getMessage().replaceFirst("\\.$", "");
+                : type + ": " + withReason(root.getMessage()).replaceFirst("\\.$", "");
+    }
+
+    /** AWS's SDK gives no reason if it aborts a request while it reads the answer, but still appends its count. */
+    private static String withReason(String message) {
+        return message.replaceAll("null \\(SDK Attempt Count: \\d+\\)", "the request timed out or was interrupted");
     }
 
     /** Describes why AWS's SDK could not log in. We quote each cause, because the useful one may be at any depth. */
@@ -53,7 +58,8 @@ public final class Causes {
         // The message of an IOException is often only the name of a file or a host.
         String message =
                 thrown instanceof IOException || thrown.getMessage() == null ? thrown.toString() : thrown.getMessage();
-        return message.replaceFirst("(?s)(\\R|: ProfileFile\\().*", "")
+        return withReason(message)
+                .replaceFirst("(?s)(\\R|: ProfileFile\\().*", "")
                 .replaceFirst("[\\w.]*JsonParseException.*", "invalid JSON")
                 .replaceFirst("[.:]? *$", "");
     }
