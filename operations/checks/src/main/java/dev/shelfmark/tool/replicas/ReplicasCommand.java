@@ -144,7 +144,6 @@ public final class ReplicasCommand implements Callable<Integer> {
             progress.next("restart no broker while a replica is late, and add --cure to see how to replace it");
             return false;
         }
-        refuseReassignmentsOntoLateReplicas(affected);
         if (!confirmation.isGiven()) {
             report(
                     affected.stream()
@@ -189,27 +188,20 @@ public final class ReplicasCommand implements Callable<Integer> {
         }
     }
 
-    private void refuseReassignmentsOntoLateReplicas(List<PartitionReplicas> affected) {
-        List<PartitionReplicas> endangered = affected.stream()
-                .filter(partition -> partition.need() == Need.CANCELLATION)
+    private List<String> cancellation(List<Setback> setbacks) {
+        List<PartitionReplicas> endangered = setbacks.stream()
+                .map(Setback::partition)
+                .filter(ReplicasCommand::isEndangered)
                 .toList();
-        if (!endangered.isEmpty()) {
-            throw CommandException.refused(
-                            "a reassignment is moving "
-                                    + Formats.some(endangered.stream()
-                                            .map(PartitionReplicas::name)
-                                            .toList())
-                                    + " onto late replicas, and may remove the whole ones when it finishes. Nothing was changed")
-                    .withSteps(cancellation(endangered));
-        }
-    }
-
-    private List<String> cancellation(List<PartitionReplicas> endangered) {
         return List.of(
                 "Pause the tool that started the reassignment, and cancel it at once with both commands:\n"
                         + commands.cancelReassignments(endangered),
                 "Do not repeat the reassignment until all of its brokers can read the bucket, and no replica is late.",
                 Setback.AGAIN);
+    }
+
+    private static boolean isEndangered(PartitionReplicas partition) {
+        return partition.need() == Need.CANCELLATION;
     }
 
     private boolean cure(Cure cure, List<PartitionReplicas> affected, Brokers kafka, ProgressDisplay progress) {
@@ -221,24 +213,34 @@ public final class ReplicasCommand implements Callable<Integer> {
             progress.warning("a late replica has led " + Formats.some(ledLate) + ", so consumer groups may have skipped"
                     + " records (docs/guides/late-replicas.md#check-the-consumer-groups)");
         }
-        List<Setback> setbacks = cure.run(affected, found -> {
+        // A cancellation must come before the reassignment finishes, so it cannot wait for the other partitions.
+        report(
+                affected.stream()
+                        .filter(ReplicasCommand::isEndangered)
+                        .map(Setback::of)
+                        .toList(),
+                kafka);
+        List<PartitionReplicas> others =
+                affected.stream().filter(partition -> !isEndangered(partition)).toList();
+        List<Setback> setbacks = cure.run(others, found -> {
             progress.end();
             report(found, kafka);
         });
-        progress.line("cured " + Formats.count(affected.size() - setbacks.size()) + " of "
-                + Formats.count(affected.size(), "partition"));
-        return setbacks.isEmpty();
+        int cured = others.size() - setbacks.size();
+        progress.line("cured " + Formats.count(cured) + " of " + Formats.count(affected.size(), "partition"));
+        return cured == affected.size();
     }
 
     private void report(List<Setback> setbacks, Brokers kafka) {
         MessageWriter err = new MessageWriter(spec.commandLine().getErr());
         GivingUp givingUp = new GivingUp(kafka.replicas(), commands);
         Map<List<String>, List<Setback>> bySteps = new LinkedHashMap<>();
+        List<String> cancellation = cancellation(setbacks);
         int givenUp = 0;
         for (Setback setback : setbacks) {
             List<String> steps = setback.steps();
-            if (setback.partition().need() == Need.CANCELLATION) {
-                steps = cancellation(List.of(setback.partition()));
+            if (isEndangered(setback.partition())) {
+                steps = cancellation;
             } else if (steps.isEmpty()) {
                 steps = givenUp++ < MOST_GIVEN_UP
                         ? givingUp.steps(setback.partition())

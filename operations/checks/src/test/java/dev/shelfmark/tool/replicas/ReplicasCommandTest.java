@@ -345,16 +345,30 @@ final class ReplicasCommandTest {
     @Test
     void stopsAtAReassignmentOntoALateReplicaAndPrintsItsCancellation() {
         replicas.assign(OTHER, 2, 1, 3);
+        kafka.stalling.add(4);
+        kafka.reassign(Map.of(ORDERS, List.of(4), OTHER, List.of(4)));
+
+        assertThat(cure().exits(1).err())
+                .containsOnlyOnce("--cancel")
+                .contains("kafka-reassign-partitions.sh --bootstrap-server broker:9092 ", "--cancel")
+                .containsPattern("\"topic\":\"orders\",\"partition\":0,\"replicas\":\\[[123],[123],[123]]");
+
+        assertThat(kafka.notes).isEmpty();
+        assertThat(kafka.reassignments()).containsOnlyKeys(ORDERS, OTHER);
+    }
+
+    /** The cancellation is urgent, so it must not wait for the other partitions. */
+    @Test
+    void aReassignmentOntoALateReplicaIsReportedFirstAndHoldsUpNoOtherPartition() {
+        replicas.assign(OTHER, 2, 1, 3);
         replicas.makeLate(OTHER, 2);
         kafka.stalling.add(4);
         kafka.reassign(Map.of(ORDERS, List.of(4)));
 
         assertThat(cure().exits(1).err())
-                .contains("kafka-reassign-partitions.sh --bootstrap-server broker:9092 ", "--cancel")
-                .containsPattern("\"topic\":\"orders\",\"partition\":0,\"replicas\":\\[[123],[123],[123]]");
+                .containsSubsequence("--cancel", "electing whole leaders of orders-1", "cured 1 of 2 partitions");
 
-        assertThat(kafka.notes).isEmpty();
-        assertThat(replicasOf(OTHER)).containsExactly(2, 1, 3);
+        run("--partition 1").exits(0);
     }
 
     @Test
