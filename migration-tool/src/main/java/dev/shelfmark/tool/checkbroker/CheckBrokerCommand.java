@@ -29,8 +29,8 @@ import picocli.CommandLine.Spec;
                     + " runs Kafka, with the variables of the broker's service. It changes nothing.",
             "The command reads the broker's file as Kafka does, and tests its settings, the plugin's class path, the"
                     + " login to the catalogue with its right to write, and whether the storage plugin can read a"
-                    + " segment. During a migration, add --bootstrap-server to compare the settings of Kafka's own"
-                    + " manager with the running cluster too."
+                    + " segment. Add --bootstrap-server to compare the catalogue's state, and the settings of Kafka's own"
+                    + " manager, with the running cluster too."
         },
         footer = {"", "Example:", "  sudo -u kafka shelfmark check-broker /etc/kafka/server.properties"})
 public final class CheckBrokerCommand implements Callable<Integer> {
@@ -67,9 +67,18 @@ public final class CheckBrokerCommand implements Callable<Integer> {
         MessageWriter messages = new MessageWriter(spec.commandLine().getErr());
         BrokerFile file = BrokerFile.read(path).resolvingPlaceholders();
         List<Obstacle> found = new Readiness(file, brokers, context, messages).check();
-        String verdict = file.brokerId().map(id -> "broker " + id).orElse("the broker")
-                + (found.stream().anyMatch(Obstacle::blocks) ? " is not ready" : " is ready");
+        String verdict = file.brokerId().map(id -> "broker " + id).orElse("the broker") + " " + verdict(found, file);
         return CheckResult.print(
                 found, verdict, output, new EscapingWriter(spec.commandLine().getOut()), messages);
+    }
+
+    private static String verdict(List<Obstacle> found, BrokerFile file) {
+        if (found.stream().anyMatch(Obstacle::blocks)) {
+            return "is not ready";
+        }
+        if (found.contains(BucketCheck.untested(file))) {
+            return "may start, but its access to the bucket is unknown";
+        }
+        return found.stream().anyMatch(each -> each.kind() == Obstacle.Kind.NOT_TRIED) ? "may start" : "is ready";
     }
 }

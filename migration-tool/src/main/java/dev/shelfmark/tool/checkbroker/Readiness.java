@@ -13,6 +13,7 @@ import dev.shelfmark.tool.migrate.run.StateChanges;
 import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.cluster.MarkerStatus;
 import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
@@ -63,8 +64,8 @@ record Readiness(BrokerFile file, BrokerOptions brokers, ToolContext context, Me
     }
 
     private List<Obstacle> catalogue(CatalogueStore store, String clusterId, @Nullable Brokers kafka) {
-        store.connectionWarning().ifPresent(messages::warning);
         store.verify();
+        store.connectionWarning().ifPresent(messages::warning);
         ClusterRecord cluster = store.cluster(clusterId).orElse(null);
         if (cluster == null) {
             return List.of(LoginCheck.failure(
@@ -81,8 +82,27 @@ record Readiness(BrokerFile file, BrokerOptions brokers, ToolContext context, Me
             if (kafka != null) {
                 found.addAll(KafkasManagerCheck.compare(file, kafka, kafka.layout()));
             }
+        } else if (kafka != null) {
+            cutover(store, cluster, kafka).ifPresent(found::add);
         }
         new BucketCheck(file, store.listing(), cluster, messages).check().ifPresent(found::add);
         return found;
+    }
+
+    /** A catalogue from a rehearsal or a mistaken {@code init} is ready while the cluster still uses Kafka's topic. */
+    private Optional<Obstacle> cutover(CatalogueStore store, ClusterRecord cluster, Brokers kafka) {
+        MarkerStatus marker = MarkerStatus.read(store.administration(), store.listing(), cluster, kafka);
+        return switch (marker.kind()) {
+            case FINE, NEVER_WRITTEN -> Optional.empty();
+            case UNREADABLE, NOT_CONFIGURED ->
+                Optional.of(
+                        file.notTried(marker.text(), "Make sure that " + store.address() + " is the right catalogue"));
+            case MISSING ->
+                Optional.of(LoginCheck.failure(
+                        file,
+                        "the cluster is ready in the catalogue at " + store.address() + ", but " + marker.text(),
+                        "During a migration, name the catalogue that holds the import. If this is the right one,"
+                                + " follow the advice of 'shelfmark check' first"));
+        };
     }
 }

@@ -4,10 +4,12 @@ import static dev.shelfmark.tool.migrate.shared.BrokerInstructions.CLASS_PATH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
+import dev.shelfmark.tool.migrate.RandomHistory;
 import dev.shelfmark.tool.migrate.brokerfile.BrokerMachine;
 import dev.shelfmark.tool.migrate.shared.BrokerInstructions;
 import dev.shelfmark.tool.storage.reader.DirectoryPlugin;
@@ -17,6 +19,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.provider.FileConfigProvider;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 import org.junit.jupiter.api.Test;
@@ -218,6 +222,51 @@ final class CheckBrokerTest {
 
     @Test
     void withoutASegmentTheBucketCountsAsUntested() throws IOException {
-        assertThat(check("--output json").exits(0).values("kind")).containsExactly("NOT_TRIED");
+        Result result = check("--output json").exits(0);
+
+        assertThat(result.values("kind")).containsExactly("NOT_TRIED");
+        assertThat(result.err()).contains("broker 1 may start, but its access to the bucket is unknown: ");
+    }
+
+    @Test
+    void aCatalogueThatIsReadyBeforeTheCutoverIsNotThatOfTheMigration() throws IOException {
+        shell.registered(ClusterState.READY);
+        machine.settings.put(
+                "rlmm.config.memory.password", Objects.requireNonNull(shell.environment.get("SHELFMARK_PASSWORD")));
+        new RandomHistory(11, shell.brokers, 1, 1).write(10);
+
+        assertThat(check("--bootstrap-server b:1").exits(1).terminal())
+                .containsIgnoringWhitespaces("but the cutover marker is missing");
+
+        shell.writeCutoverMarker();
+        check("--bootstrap-server b:1").exits(0);
+    }
+
+    @Test
+    void aLoginThatMayNotReadTheMetadataTopicStillTestsTheRest() throws IOException {
+        tier("orders");
+        shell.registered(ClusterState.READY);
+        shell.writeCutoverMarker();
+        shell.brokers.denied.add(AclOperation.READ);
+
+        Result result = check("--bootstrap-server b:1 --output json").exits(0);
+
+        assertThat(result.values("kind")).containsExactly("NOT_TRIED");
+        assertThat(result.err()).contains("broker 1 may start: ");
+    }
+
+    @Test
+    void aSlowLoginIsTriedAgainButNotForEver() throws IOException {
+        tier("orders");
+        AtomicInteger timeouts = new AtomicInteger(2);
+        shell.provider.onVerify = () -> {
+            if (timeouts.getAndDecrement() > 0) {
+                throw new StoreException.Unavailable("no answer within 5000 ms", null);
+            }
+        };
+        check().exits(0);
+
+        timeouts.set(Integer.MAX_VALUE);
+        assertNotReady("no answer within 5000 ms");
     }
 }

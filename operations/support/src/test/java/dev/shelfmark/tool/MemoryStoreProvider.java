@@ -54,6 +54,9 @@ public final class MemoryStoreProvider implements StoreProvider {
     /** Runs after the command has written a cluster's record. */
     public volatile Runnable afterRecord = () -> {};
 
+    /** Runs when the command verifies a login. */
+    public volatile Runnable onVerify = () -> {};
+
     /** The server that answers. Another one stands for a failover. */
     public volatile DatabaseServer server = new DatabaseServer("primary");
 
@@ -125,6 +128,10 @@ public final class MemoryStoreProvider implements StoreProvider {
                 new Class<?>[] {CatalogueStore.class},
                 (proxy, method, arguments) -> switch (method.getName()) {
                     case "administration" -> administration;
+                    case "verify" -> {
+                        onVerify.run();
+                        yield invoke(store, method, arguments);
+                    }
                     case "listing" -> {
                         StoreException thrown = failure;
                         if (thrown != null) {

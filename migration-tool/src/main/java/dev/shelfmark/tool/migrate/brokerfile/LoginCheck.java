@@ -8,10 +8,14 @@ import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.tool.migrate.shared.Obstacle;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.common.config.ConfigException;
 
 /** Logs in to the catalogue as a broker would. Only a command that has the broker's own access may do this. */
 public final class LoginCheck {
+
+    /** A broker's store gives up on a slow login after a few seconds, because the broker's next request tries again. */
+    private static final int ATTEMPTS = 4;
 
     private LoginCheck() {}
 
@@ -25,7 +29,7 @@ public final class LoginCheck {
                 "shelfmark-command",
                 StoreListener.NONE);
         try (CatalogueStore store = config.provider().open(context)) {
-            return test.apply(store);
+            return patiently(() -> test.apply(store));
         } catch (StoreException e) {
             return List.of(failure(
                     file,
@@ -33,6 +37,19 @@ public final class LoginCheck {
                     "Do not restart any broker with this file"));
         } catch (ConfigException e) {
             return List.of(SettingsCheck.rejected(file, e));
+        }
+    }
+
+    /** The store has waited before it fails, so we need no pause. */
+    private static List<Obstacle> patiently(Supplier<List<Obstacle>> test) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return test.get();
+            } catch (StoreException.Unavailable e) {
+                if (attempt == ATTEMPTS) {
+                    throw e;
+                }
+            }
         }
     }
 

@@ -147,7 +147,7 @@ final class WrongSetUpsTest {
         setUp.migrate("--import-only --skipped-events " + directory.resolve("skipped"))
                 .exits(0);
 
-        assertThat(setUp.checkBroker().exits(0).err()).contains("broker 1 is ready");
+        assertThat(setUp.checkBroker().exits(0).err()).contains("the login may write");
     }
 
     /** The right files for the database {@code imported}. */
