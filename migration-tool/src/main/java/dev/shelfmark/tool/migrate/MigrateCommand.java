@@ -104,12 +104,12 @@ public final class MigrateCommand extends ToolCommand {
     private Set<String> positionsToSkip = new TreeSet<>();
 
     @Option(
-            names = UnknownUploads.OPTION,
+            names = MigrationOptions.ACCEPT_UNKNOWN,
             paramLabel = "TOPIC",
             split = ",",
-            description =
-                    "Continue although the metadata topic has recent uploads of these topics, which the brokers do"
-                            + " not show to this login. You confirm that no other cluster uses the metadata topic.")
+            description = "Continue although the metadata topic has segments of these topics, which the brokers do"
+                    + " not show to this login. You confirm that no other cluster uses the metadata topic, and"
+                    + " that these topics have no late replicas.")
     private Set<String> unknownTopics = new TreeSet<>();
 
     @Option(
@@ -247,13 +247,14 @@ public final class MigrateCommand extends ToolCommand {
 
     private void migrate(Migration run, Cutover work) {
         ClusterState state = run.state.record().state();
+        ReplicaGuard replicas = ReplicaGuard.ofImportedTopics(run, unknownTopics);
         if (importOnly) {
             if (state != ClusterState.IMPORTING) {
                 throw run.state.wrongState();
             }
             work.prepare();
             if (options.strimzi != null) {
-                new ReplicaGuard(run).requireWhole("do not apply the Kafka resource until this command succeeds");
+                replicas.requireWhole("do not apply the Kafka resource until this command succeeds");
             }
             GroupsAtGaps.protect(run, skipping, options.strimzi != null);
             String next = options.strimzi == null
@@ -262,7 +263,7 @@ public final class MigrateCommand extends ToolCommand {
             progress().next(next);
             return;
         }
-        Switchover switchover = new Switchover(run, Switchover.Route.TO_THE_CATALOGUE);
+        Switchover switchover = new Switchover(run, Switchover.Route.TO_THE_CATALOGUE, replicas);
         switch (state) {
             case IMPORTING -> {
                 work.prepare();

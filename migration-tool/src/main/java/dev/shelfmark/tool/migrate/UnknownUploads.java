@@ -5,6 +5,7 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.migrate.run.Migration;
+import dev.shelfmark.tool.migrate.run.MigrationOptions;
 import dev.shelfmark.tool.support.console.Shell;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Acls;
@@ -27,7 +28,6 @@ import org.apache.kafka.common.Uuid;
  * one upload that was under way in each partition.
  */
 final class UnknownUploads {
-    static final String OPTION = "--accept-unknown-topics";
 
     /** A partition may upload only a few times an hour, so we cannot wait for the next upload, and go by the last ones. */
     private static final Duration RECENTLY = Duration.ofHours(1);
@@ -69,7 +69,8 @@ final class UnknownUploads {
                                 + " these brokers. Migrate only when that cluster no longer uses their topic.",
                         "ACLs may be hiding topics of this cluster. In that case, use a login that may describe them. "
                                 + Acls.ADVICE + ".",
-                        "If you are sure that no other cluster uses the metadata topic, add " + OPTION + " "
+                        "If you are sure that no other cluster uses the metadata topic, and that these topics have no late replicas, add "
+                                + MigrationOptions.ACCEPT_UNKNOWN + " "
                                 + Shell.quote(String.join(",", all))));
     }
 

@@ -66,6 +66,17 @@ public final class HiddenTopics {
                 .anyMatch(setting -> setting.value() == null || setting.value().isEmpty());
     }
 
+    /** Returns the names of those of these topics that this login may not describe. */
+    public static Set<String> among(Migration run, Map<Uuid, String> topics) {
+        Set<String> names = new TreeSet<>();
+        run.kafka.topicStatuses(topics).forEach((id, status) -> {
+            if (status.presence() == Presence.HIDDEN) {
+                names.add(topics.getOrDefault(id, id.toString()));
+            }
+        });
+        return names;
+    }
+
     /** Notes the topic of an event. Pass this method to an {@link EventDecoder}. */
     public void observe(MetadataRecord record, RemoteLogMetadata event) {
         TopicIdPartition partition = event.topicIdPartition();
@@ -77,19 +88,15 @@ public final class HiddenTopics {
      * same.
      */
     public Optional<Obstacle> find() {
-        Set<String> names = new TreeSet<>();
-        run.kafka.topicStatuses(withEvents).forEach((id, status) -> {
-            if (status.presence() == Presence.HIDDEN) {
-                names.add(withEvents.getOrDefault(id, id.toString()));
-            }
-        });
+        Set<String> names = among(run, withEvents);
         if (names.isEmpty()) {
             return Optional.empty();
         }
         return Optional.of(Obstacle.warning(
                 Obstacle.Kind.HIDDEN_TOPICS,
                 "an ACL hides tiered topics from this login: " + Obstacles.some(names)
-                        + ". Their metadata is imported, but the command cannot check that every tiered offset has a segment",
+                        + ". Their metadata is imported, but the command cannot check that every tiered offset has a segment,"
+                        + " or that a restart is safe from late replicas",
                 "Unless these topics were deleted, this login must be able to describe them. " + Acls.ADVICE));
     }
 }

@@ -18,6 +18,9 @@ import picocli.CommandLine.Option;
 public final class MigrationOptions {
     public static final String ACCEPT_LATE = "--accept-late-replicas";
 
+    /** Only {@code migrate} has this option. */
+    public static final String ACCEPT_UNKNOWN = "--accept-unknown-topics";
+
     @Mixin
     public final BrokerOptions brokers = new BrokerOptions();
 

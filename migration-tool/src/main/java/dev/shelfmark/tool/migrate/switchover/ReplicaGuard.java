@@ -1,16 +1,27 @@
 package dev.shelfmark.tool.migrate.switchover;
 
+import com.google.common.base.Suppliers;
+import com.google.common.collect.Maps;
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.store.admin.ListedPartition;
+import dev.shelfmark.tool.migrate.preflight.HiddenTopics;
 import dev.shelfmark.tool.migrate.run.Migration;
 import dev.shelfmark.tool.migrate.run.MigrationOptions;
 import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.tool.migrate.shared.Obstacles;
 import dev.shelfmark.tool.support.cluster.ReplicaSurvey;
+import dev.shelfmark.tool.support.console.Shell;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.Replica;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
 
 /**
  * Says whether a late replica makes a restart unsafe. A restart can elect such a replica, which deletes tiered records
@@ -31,10 +42,35 @@ public final class ReplicaGuard {
     }
 
     private final Migration run;
+    private final Supplier<Map<Uuid, String>> required;
     private Set<Replica> known = Set.of();
 
+    /** Looks only at the topics that this login may describe, for a caller that reports the hidden ones itself. */
     public ReplicaGuard(Migration run) {
+        this(run, Map::of);
+    }
+
+    private ReplicaGuard(Migration run, Supplier<Map<Uuid, String>> required) {
         this.run = run;
+        this.required = required;
+    }
+
+    /**
+     * Also objects if an ACL hides a topic that has live segments in the catalogue. Use it only after the import.
+     *
+     * @param accepted the names of the hidden topics that the operator vouches for
+     */
+    public static ReplicaGuard ofImportedTopics(Migration run, Set<String> accepted) {
+        return new ReplicaGuard(run, Suppliers.memoize(() -> {
+            Map<Uuid, String> topics = new HashMap<>();
+            for (ListedPartition partition :
+                    run.store.listing().partitions(run.clusterId).beforeEachPage(run.cancellation::check)) {
+                if (partition.liveSegments() > 0 && !accepted.contains(partition.topicName())) {
+                    topics.put(KafkaMapping.uuid(partition.key().topicId()), partition.topicName());
+                }
+            }
+            return topics;
+        }));
     }
 
     /**
@@ -56,7 +92,8 @@ public final class ReplicaGuard {
 
     /** Asks all replicas of the tiered topics. A broker that is declared absent cannot be elected, so it need not answer. */
     private Optional<Objection> look() {
-        List<String> tiered = run.kafka.topics().values().stream()
+        Map<Uuid, TopicInfo> visible = run.kafka.topics();
+        List<String> tiered = visible.values().stream()
                 .filter(TopicInfo::tiered)
                 .map(TopicInfo::name)
                 .toList();
@@ -78,7 +115,7 @@ public final class ReplicaGuard {
                 .filter(replica -> !run.options.absent.contains(replica.broker()))
                 .toList();
         if (unexamined.isEmpty()) {
-            return Optional.empty();
+            return hiddenBeside(visible.keySet());
         }
         return Optional.of(new Objection(
                 "it is unknown whether " + Obstacles.some(unexamined) + " could be late: "
@@ -86,5 +123,20 @@ public final class ReplicaGuard {
                 List.of(
                         "Continue when every replica answers, or give --absent for a broker that has to stay down. Name a partition that has to stay without a leader in "
                                 + MigrationOptions.ACCEPT_LATE + ".")));
+    }
+
+    /** To a login that may not describe it, a deleted topic whose segments were left behind looks hidden too. */
+    private Optional<Objection> hiddenBeside(Set<Uuid> visible) {
+        Set<String> hidden = HiddenTopics.among(run, Maps.filterKeys(required.get(), id -> !visible.contains(id)));
+        if (hidden.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(new Objection(
+                "this login may not describe " + Obstacles.some(hidden) + ", whose replicas could be late",
+                List.of(
+                        "Run the command with a login that may. " + Acls.ADVICE + ".",
+                        "If these topics were deleted, or 'shelfmark replicas' finds them whole with another login, name them"
+                                + " too, as in "
+                                + MigrationOptions.ACCEPT_UNKNOWN + " " + Shell.quote(String.join(",", hidden)))));
     }
 }

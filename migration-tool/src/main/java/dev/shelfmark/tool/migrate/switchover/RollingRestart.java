@@ -65,9 +65,9 @@ final class RollingRestart {
     /** For each broker, the number of consecutive calls to {@link #describe} in which it has looked faulty. */
     private final Map<Integer, Integer> faultyLooks = new TreeMap<>();
 
-    RollingRestart(Migration run) {
+    RollingRestart(Migration run, ReplicaGuard replicas) {
         this.run = run;
-        this.replicas = new ReplicaGuard(run);
+        this.replicas = replicas;
     }
 
     /**

@@ -75,10 +75,15 @@ public final class Switchover {
     }
 
     public Switchover(Migration run, Route route) {
+        this(run, route, new ReplicaGuard(run));
+    }
+
+    /** @param replicas decides whether the operator may be advised to restart a broker */
+    public Switchover(Migration run, Route route, ReplicaGuard replicas) {
         this.run = run;
         this.route = route;
         this.brokers = new BrokerAcknowledgements(run, route);
-        this.restart = new RollingRestart(run);
+        this.restart = new RollingRestart(run, replicas);
     }
 
     /**

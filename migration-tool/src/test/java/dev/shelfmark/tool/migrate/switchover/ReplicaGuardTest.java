@@ -63,6 +63,31 @@ class ReplicaGuardTest extends MigratingCluster {
                 .contains(RESTART);
     }
 
+    /** The topic's last upload is too old to look like that of a second cluster. */
+    @Test
+    void aTopicThatAnAclHidesCountsUnlessItIsAccepted() {
+        shell.brokers.hidden.add(late.topic());
+        String advice = adviceWhileBroker3LacksThePlugin().get(0);
+        assertThat(advice).contains("do not restart", "may not describe " + late.topic());
+
+        assertThat(adviceWhileBroker3LacksThePlugin(advice.substring(advice.indexOf("--accept"))
+                        .replace("'", "")
+                        .split(" ")))
+                .singleElement()
+                .asString()
+                .contains(RESTART);
+    }
+
+    @Test
+    void theLeftoversOfADeletedTopicDoNotCount() {
+        shell.brokers.topics.remove(history.partitions().get(0).topicId());
+
+        assertThat(adviceWhileBroker3LacksThePlugin())
+                .singleElement()
+                .asString()
+                .contains(RESTART);
+    }
+
     @Test
     void aRollbackSwitchesButAdvisesThePluginsRemovalOnlyOnceTheReplicaIsCured() {
         migrate().exits(0);

@@ -53,13 +53,14 @@ final class RollingRestartTest {
                 () -> false,
                 Optional.empty());
         ProgressDisplay progress = new ProgressDisplay(new PrintWriter(new StringWriter()), false, System::nanoTime);
-        restart = new RollingRestart(new Migration(
+        Migration run = new Migration(
                 shell.brokers,
                 shell.store(),
                 shell.store().administration(),
                 new MigrationOptions(),
                 progress,
-                context));
+                context);
+        restart = new RollingRestart(run, new ReplicaGuard(run));
     }
 
     @Test
