@@ -122,6 +122,12 @@ public final class TwoBrokers implements AutoCloseable {
                 .containsAll(ids(topic, SegmentState.COPY_SEGMENT_FINISHED));
     }
 
+    /** Asserts that no replica of a topic is reported as late or unexamined for longer than a join takes. */
+    public void assertAllReplicasAreWhole(TieredTopic topic) {
+        String line = "replicas --topic " + topic.name() + " --bootstrap-server " + cluster.bootstrapServers();
+        ShelfmarkCommand.inProcess(Clock.systemUTC(), line.split(" ", -1)).exits(0);
+    }
+
     /** Waits until a partition has no objects and only records of deleted segments. */
     public void awaitAllDeleted(TieredTopic topic) {
         eventually("every remote segment of " + topic + " to be deleted", () -> {

@@ -53,7 +53,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * On three brokers with logins and ACLs, the replicas of broker 2 become late in several ways. {@code check} names exactly
- * those, and the cure replaces them under load although it is killed.
+ * those, and the cure replaces them under load although it is killed. Until then, a migration advises no restart.
  */
 @Tag("long-commands")
 @Timeout(1200)
@@ -62,7 +62,8 @@ final class ReplicasBrokerTest {
     private static final String OPERATOR = "operator";
     private static final String VIEWER = "viewer";
     private static final int PER_EPOCH = 150;
-    private static final List<String> LATE = List.of("lost-file", "moved", "overtaken", "restarted", "starts-later");
+    private static final List<String> LATE =
+            List.of("lost-file", "moved", "overtaken", "re-elected", "restarted", "starts-later");
 
     private final Map<String, TieredTopic> topics = new LinkedHashMap<>();
     private final Map<String, Ledger> ledgers = new LinkedHashMap<>();
@@ -105,6 +106,7 @@ final class ReplicasBrokerTest {
     @ParameterizedTest
     @MethodSource("kafkas")
     void withKafkasOwnManager(KafkaDistribution kafka) throws IOException {
+        SkippedBackEnds.abortIfNamed("postgres");
         Map<String, String> manager = new HashMap<>(TestCluster.KAFKAS_CATALOGUE);
         manager.put("rlmm.config.remote.log.metadata.topic.replication.factor", "3");
         Scram.login(Scram.NODE)
@@ -127,6 +129,7 @@ final class ReplicasBrokerTest {
     }
 
     private void findAndCure(ClusterUnderTest cluster, Map<String, String> store) throws IOException {
+        boolean hasPlugin = !store.isEmpty();
         shared = cluster;
         joins = new StalledJoins(shared.cluster().broker(2));
         grantWhatTheHelpNames();
@@ -134,7 +137,7 @@ final class ReplicasBrokerTest {
             createTopics();
             cancelAStalledReassignmentAsAdvised();
             makeLate();
-            if (!store.isEmpty()) {
+            if (hasPlugin) {
                 // Only the plugin keeps a late leader from deleting the records within seconds.
                 topic("restarted").lead(0, 2, List.of(2, 1, 3));
             }
@@ -145,6 +148,10 @@ final class ReplicasBrokerTest {
                     CompletableFuture.runAsync(() -> produceWhile(isLoaded), task -> new Thread(task).start());
             try {
                 assertThatExactlyTheLateOnesAreNamed(store);
+                if (!hasPlugin) {
+                    assertThat(migrationsAdvice()).contains("do not restart any broker", "lost-file-0 on broker 2");
+                    assertThat(rollback().exits(1).output()).contains("keep the plugin", "lost-file-0 on broker 2");
+                }
                 cureDespiteAKillAndAStall();
             } finally {
                 isLoaded.set(false);
@@ -153,6 +160,10 @@ final class ReplicasBrokerTest {
 
             eventually("the original replicas", () -> assertThat(assignments()).isEqualTo(original));
             as(OPERATOR).run("replicas").exits(0);
+            if (!hasPlugin) {
+                assertThat(migrationsAdvice()).contains("so restart the next broker");
+                assertThat(rollback().exits(0).output()).contains("remove the plugin's settings");
+            }
             LATE.forEach(
                     name -> assertThatEveryReplicaServesAllRecords(name, Objects.requireNonNull(original.get(name))));
         } finally {
@@ -181,7 +192,7 @@ final class ReplicasBrokerTest {
 
     /** Each topic with records gets two leader epochs, because a late leader deletes only the epochs that it lacks. */
     private void createTopics() {
-        Stream.of("restarted", "overtaken", "cancelled", "joined").forEach(name -> create(name, 1, 3));
+        Stream.of("restarted", "re-elected", "overtaken", "cancelled", "joined").forEach(name -> create(name, 1, 3));
         Stream.of("lost-file", "starts-later", "expired").forEach(name -> create(name, 1, 3, 2));
         create("moved", 1, 2);
         shared.create(TopicSpec.named("empty", 1, 2, 3));
@@ -221,6 +232,9 @@ final class ReplicasBrokerTest {
         joins.reassign(topic("overtaken"), 1, 3, 2);
         Accidents.deleteRecordsBefore(topic("overtaken"), 1);
         topic("overtaken").awaitInSync(0, Set.of(1, 2, 3));
+        joins.reassign(topic("re-elected"), 3, 1, 2);
+        topic("re-elected").electPreferred(0, 3);
+        topic("re-elected").awaitInSync(0, Set.of(1, 2, 3));
         joins.reassign(topic("restarted"), 2, 1, 3);
         Path moved = joins.moveToTheOtherDisk(topic("moved"));
 
@@ -272,6 +286,22 @@ final class ReplicasBrokerTest {
                 .isEqualTo(expected);
     }
 
+    /** Imports the metadata, and gives up as soon as it has to wait for the first restart. */
+    private String migrationsAdvice() {
+        String output =
+                asOwner().run("migrate", "--yes", "--wait", "0s").exits(1).output();
+        System.out.println(output);
+        return output;
+    }
+
+    private ShelfmarkCommand.Result rollback() {
+        return asOwner().run("rollback", "--yes");
+    }
+
+    private ShelfmarkCommand asOwner() {
+        return as(Scram.ADMIN, shared.catalogue().ownerSettings());
+    }
+
     private static List<String> rows(ShelfmarkCommand.Result result) {
         System.out.println(result.output());
         return result.exits(1)
@@ -293,7 +323,7 @@ final class ReplicasBrokerTest {
         }
 
         assertThat(cure().exits(1).output())
-                .contains("cannot cure lost-file-0: the new replica on broker 2", "cured 4 of 5 partitions");
+                .contains("cannot cure lost-file-0: the new replica on broker 2", "cured 5 of 6 partitions");
         eventually(
                 "the stalled replica to go",
                 () -> assertThat(assignments().get("lost-file")).containsExactly(1, 3));

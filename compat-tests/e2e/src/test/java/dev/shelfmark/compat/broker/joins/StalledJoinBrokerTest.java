@@ -105,6 +105,7 @@ final class StalledJoinBrokerTest {
         TieredTopic moved = inThreeEpochs("moved", 1, 2);
         TieredTopic alone = inThreeEpochs("alone", 1, 3);
         TieredTopic unproven = inThreeEpochs("unproven", 1, 3);
+        TieredTopic joinedInAHurry = inThreeEpochs("hurried", 1, 3);
         List<TieredTopic> led = List.of(busy, idle, moved, alone);
         List.of(busy, moved).forEach(topic -> topic.configure("min.insync.replicas", "2"));
         joins.reassign(alone, 2);
@@ -118,6 +119,8 @@ final class StalledJoinBrokerTest {
         electLate(busy, idle, moved);
         List.of(busy, moved, alone).forEach(topic -> ledger(topic).write(PER_EPOCH));
         awaitWarning("late leader of 4 partitions");
+        // The kill follows this healthy join at once, and must not make it one of the late replicas below.
+        joinedInAHurry.moveTo(0, List.of(1, 3, 2));
         killAndRestart();
         electLate(busy, idle, moved);
         awaitWarning("late leader of 4 partitions");
@@ -141,7 +144,7 @@ final class StalledJoinBrokerTest {
 
         eventually(
                 "the spare replica to go", () -> assertThat(replicasOf(moved)).containsExactly(2, 1));
-        for (TieredTopic topic : List.of(busy, idle, moved, unproven)) {
+        for (TieredTopic topic : List.of(busy, idle, moved, unproven, joinedInAHurry)) {
             electLate(topic);
             assertTiers(topic);
             assertThat(topic.offsets(0).start()).isZero();

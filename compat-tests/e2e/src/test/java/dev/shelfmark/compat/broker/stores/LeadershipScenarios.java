@@ -80,6 +80,7 @@ abstract class LeadershipScenarios {
             victim.start();
             brokers.cluster().awaitUp(victim);
             topic.awaitInSync(0, Set.of(1, 2));
+            brokers.assertAllReplicasAreWhole(topic);
             topic.lead(0, 1, List.of(1, 2));
             assertThat(topic.offsets(0).start()).isZero();
             assertThat(ledger.verify().records()).isEqualTo(600);
@@ -105,6 +106,7 @@ abstract class LeadershipScenarios {
 
             topic.moveTo(0, List.of(2));
             topic.awaitLeader(0, leader -> leader.id() == 2);
+            brokers.assertAllReplicasAreWhole(topic);
             assertThat(brokers.broker(2).baseOffsets(topic.partition(0)))
                     .allSatisfy(offset -> assertThat(offset).isGreaterThanOrEqualTo(before.localStart()));
             assertThat(topic.offsets(0).start()).isZero();

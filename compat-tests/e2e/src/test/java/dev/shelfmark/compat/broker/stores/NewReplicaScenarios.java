@@ -96,6 +96,7 @@ abstract class NewReplicaScenarios {
             TierOffsets finished = topic.await(0, "finished", now -> now.latestTiered() > copying.latestTiered());
 
             topic.moveTo(0, List.of(1, 2));
+            brokers.assertAllReplicasAreWhole(topic);
 
             long start = brokers.broker(2).baseOffsets(topic.partition(0)).get(0);
             assertThat(start)
