@@ -86,6 +86,7 @@ final class HelpLayout {
                             "--accept-data-loss",
                             "--accept-fewer-replicas",
                             "--accept-gaps",
+                            "--accept-incomplete-backup",
                             "--accept-late-replicas",
                             "--accept-later-start",
                             "--accept-loss",

@@ -1,17 +1,19 @@
 package dev.shelfmark.tool.backup;
 
+import dev.shelfmark.tool.backup.EarlierRuns.Refusal;
 import dev.shelfmark.tool.restore.files.JsonFile;
 import dev.shelfmark.tool.restore.files.SettingsBackup;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.failure.FileErrors;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.List;
 import java.util.Locale;
-import java.util.function.Function;
+import java.util.Optional;
 
 /** The file of {@code --file}, and the files that {@code backup-settings} writes beside it. */
 final class BackupFiles {
@@ -25,17 +27,28 @@ final class BackupFiles {
         result = new ResultFile("--file", file);
     }
 
-    /** Returns the saved backup, or {@link SettingsBackup#NONE}. Fails if it is the backup of another cluster. */
-    SettingsBackup saved(String clusterId) {
-        return read(result.file(), clusterId);
+    /** Fails if the saved backup is that of another cluster. */
+    EarlierRuns read(String clusterId) {
+        SettingsBackup saved = readOwn(result.file(), clusterId);
+        SettingsBackup aside = readBackup(incomplete());
+        boolean isNewer = aside.clusterId().equals(clusterId) && aside.takenAtMs() > saved.takenAtMs();
+        // A refusal protects the backups beside it, so it means nothing once they have been moved away.
+        boolean isRefused = Files.exists(refused()) && (isNewer || !saved.equals(SettingsBackup.NONE));
+        return new EarlierRuns(
+                saved,
+                isNewer ? aside : SettingsBackup.NONE,
+                isRefused ? Optional.of(JsonFile.read(refused(), Refusal.class, "backup-settings")) : Optional.empty());
     }
 
-    private static SettingsBackup read(Path file, String clusterId) {
-        if (file.toFile().length() == 0) {
-            return SettingsBackup.NONE;
-        }
-        SettingsBackup saved = JsonFile.read(file, SettingsBackup.class, "backup-settings");
-        if (!saved.clusterId().equals(clusterId)) {
+    private static SettingsBackup readBackup(Path file) {
+        return file.toFile().length() == 0
+                ? SettingsBackup.NONE
+                : JsonFile.read(file, SettingsBackup.class, "backup-settings");
+    }
+
+    private static SettingsBackup readOwn(Path file, String clusterId) {
+        SettingsBackup saved = readBackup(file);
+        if (!saved.equals(SettingsBackup.NONE) && !saved.clusterId().equals(clusterId)) {
             throw CommandException.refused(file + " is the backup of cluster " + saved.clusterId()
                     + ", but the brokers belong to cluster " + clusterId
                     + ". Move the file away, together with any .incomplete file of that cluster, or choose another"
@@ -44,14 +57,20 @@ final class BackupFiles {
         return saved;
     }
 
+    /** Replaces the file, which ends a refusal. */
     void replace(SettingsBackup backup) {
         JsonFile.write(result, backup);
+        try {
+            Files.deleteIfExists(refused());
+        } catch (IOException e) {
+            throw CommandException.usage("--file: cannot delete " + refused() + ": " + FileErrors.reason(e), e);
+        }
     }
 
-    /** Copies the saved file to a name with its time, so that accepting a loss by mistake destroys nothing. */
-    Path keep(SettingsBackup saved) {
-        Path copy = beside(STAMP.format(Instant.ofEpochMilli(saved.takenAtMs())));
-        new ResultFile("--file", copy).writePrivately(out -> Files.copy(result.file(), out));
+    /** Copies a backup's file to a name with its time, so that accepting a loss by mistake destroys nothing. */
+    Path keep(Path file, SettingsBackup content) {
+        Path copy = beside(STAMP.format(Instant.ofEpochMilli(content.takenAtMs())));
+        new ResultFile("--file", copy).writePrivately(out -> Files.copy(file, out));
         return copy;
     }
 
@@ -59,19 +78,18 @@ final class BackupFiles {
         return beside("incomplete");
     }
 
-    /**
-     * Writes {@link #incomplete}, and returns whether it did. After a long outage, that file is the newest record of the
-     * cluster, so a backup that has lost something since then does not replace it either.
-     */
-    boolean saveAside(SettingsBackup saved, SettingsBackup backup, Function<SettingsBackup, List<String>> lossesSince) {
-        ResultFile aside = new ResultFile("--file", incomplete());
-        SettingsBackup earlier = read(aside.file(), backup.clusterId());
-        if (earlier.takenAtMs() > saved.takenAtMs()
-                && !lossesSince.apply(earlier).isEmpty()) {
-            return false;
-        }
-        JsonFile.write(aside, backup);
-        return true;
+    /** Replaces {@link #incomplete}, unless it is the backup of another cluster. */
+    void saveAside(SettingsBackup backup) {
+        readOwn(incomplete(), backup.clusterId());
+        JsonFile.write(new ResultFile("--file", incomplete()), backup);
+    }
+
+    void remember(Refusal refusal) {
+        JsonFile.write(new ResultFile("--file", refused()), refusal);
+    }
+
+    private Path refused() {
+        return beside("refused");
     }
 
     private Path beside(String suffix) {

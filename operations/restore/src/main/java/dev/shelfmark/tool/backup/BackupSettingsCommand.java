@@ -19,7 +19,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Function;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
@@ -58,7 +57,7 @@ public final class BackupSettingsCommand implements Runnable {
             description =
                     "The file to write, up to 256 MiB. An earlier backup of the same cluster is replaced atomically."
                             + " If the new backup lacks something because of an outage or a loss, it goes to FILE.incomplete"
-                            + " instead, and the command exits with 1.")
+                            + " instead, unless it is the first, and the command exits with 1.")
     private Path file = Path.of("");
 
     @Option(
@@ -93,62 +92,84 @@ public final class BackupSettingsCommand implements Runnable {
         try (KafkaClients kafka = new KafkaClients(connection, err());
                 Brokers cluster = ToolContext.of(spec).brokers().connect(connection)) {
             String clusterId = kafka.clusterId();
-            SettingsBackup saved = files.saved(clusterId);
+            EarlierRuns earlier = files.read(clusterId);
             Shortfalls shortfalls = new Shortfalls();
             long takenAtMs = ToolContext.of(spec).clock().millis();
             // Groups come first, because an application skips records if its position is newer than its saved state.
-            GroupBackup.Groups groups = new GroupBackup(kafka, saved, shortfalls, err()).read();
+            GroupBackup.Groups groups = new GroupBackup(kafka, earlier.saved, shortfalls, err()).read();
+            boolean hasAllGroups = shortfalls.allowReplacing();
             SettingsBackup backup = new SettingsBackup(
                     JsonFile.VERSION,
                     clusterId,
                     connection.bootstrapServers(),
                     takenAtMs,
-                    new TopicBackup(kafka, cluster, saved, shortfalls, err()).read(saveRecords, wait),
+                    new TopicBackup(kafka, cluster, earlier, shortfalls, err()).read(saveRecords, wait),
                     acls(kafka),
                     quotas(kafka),
                     groups.consumers(),
                     groups.shares(),
-                    groups.shareSettings());
-            Function<SettingsBackup, List<String>> lossesSince =
-                    earlier -> Succession.losses(earlier, backup, saveRecords, new SurvivingLogs(kafka, cluster));
-            shortfalls.losses().addAll(lossesSince.apply(saved));
-            save(files, saved, backup, shortfalls, lossesSince);
+                    groups.shareSettings(),
+                    List.copyOf(shortfalls.tolerated()));
+            Comparison comparison = Comparison.of(
+                    earlier,
+                    before -> Succession.losses(
+                            before, backup, saveRecords, hasAllGroups, new SurvivingLogs(kafka, cluster)));
+            shortfalls.losses().addAll(comparison.losses());
+            shortfalls.all().forEach(err()::warning);
+            if (shortfalls.allowReplacing()
+                    || (acceptLoss && shortfalls.outages().isEmpty())) {
+                if (!shortfalls.losses().isEmpty()) {
+                    keepCopies(files, earlier, comparison);
+                }
+                files.replace(backup);
+                print("saved cluster " + clusterId + " in " + file + backup.counts());
+            } else {
+                throw refusal(
+                        saveIncomplete(files, earlier, backup.withOmissions(shortfalls.all()), comparison), shortfalls);
+            }
         }
     }
 
-    private void save(
-            BackupFiles files,
-            SettingsBackup saved,
-            SettingsBackup backup,
-            Shortfalls shortfalls,
-            Function<SettingsBackup, List<String>> lossesSince) {
-        shortfalls.outages().forEach(err()::warning);
-        shortfalls.losses().forEach(err()::warning);
-        boolean isAccepted = acceptLoss && shortfalls.outages().isEmpty();
-        if (shortfalls.isEmpty() || isAccepted) {
-            if (!shortfalls.isEmpty()) {
-                print("kept the previous backup in " + files.keep(saved));
-            }
-            files.replace(backup);
-            print("saved cluster " + backup.clusterId() + " in " + file + backup.counts());
-            return;
+    private void keepCopies(BackupFiles files, EarlierRuns earlier, Comparison comparison) {
+        if (!earlier.saved.equals(SettingsBackup.NONE)) {
+            print("kept the previous backup in " + files.keep(file, earlier.saved));
         }
-        String outcome = files.saveAside(saved, backup, lossesSince)
-                ? "the backup is incomplete, so it was saved in " + files.incomplete() + backup.counts()
-                        + " instead of " + file
-                : "the backup is incomplete, and lacks even more than " + files.incomplete() + ", so it was not saved";
+        if (comparison.isIncompleteFileBetter()) {
+            print("kept the previous incomplete backup in " + files.keep(files.incomplete(), earlier.newer));
+        }
+    }
+
+    /** Saves a backup where it replaces no better one, and says where that is. */
+    private String saveIncomplete(
+            BackupFiles files, EarlierRuns earlier, SettingsBackup backup, Comparison comparison) {
+        if (earlier.refusal.isEmpty() && !comparison.fading().isEmpty()) {
+            files.remember(new EarlierRuns.Refusal(JsonFile.VERSION, backup.takenAtMs(), comparison.fading()));
+        }
+        if (comparison.isIncompleteFileBetter()) {
+            return "the backup is incomplete, and lacks even more than " + files.incomplete() + ", so it was not saved";
+        }
+        if (earlier.saved.equals(SettingsBackup.NONE) && comparison.losses().isEmpty()) {
+            files.replace(backup);
+            return "this first backup was saved in " + file + backup.counts() + ", but it is incomplete";
+        }
+        files.saveAside(backup);
+        return "the backup is incomplete, so it was saved in " + files.incomplete() + backup.counts() + " instead of "
+                + file;
+    }
+
+    private CommandException refusal(String outcome, Shortfalls shortfalls) {
         if (!shortfalls.outages().isEmpty()) {
-            throw CommandException.refused(outcome + ". Run the command again when those partitions are back"
+            return CommandException.refused(outcome + ". Run the command again when those partitions are back"
                     + " (docs/guides/backup.md#when-a-run-fails)");
         }
         // The safe way comes last, because that is the line that people read.
-        throw CommandException.refused(outcome)
+        return CommandException.refused(outcome)
                 .withSteps(
                         List.of(
                                 "If you know the cause and want to go on, accept the new state, which keeps a copy of the old file:\n"
                                         + SameCommand.with(spec, ACCEPT_LOSS),
                                 "Otherwise, keep " + file
-                                        + " as it is. If the brokers have lost their disks, restore the cluster from it (docs/guides/restore.md)."));
+                                        + " and the files beside it. If the brokers have lost their disks, restore the cluster (docs/guides/restore.md)."));
     }
 
     private void print(String line) {

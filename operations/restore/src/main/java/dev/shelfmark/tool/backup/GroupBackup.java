@@ -232,8 +232,10 @@ final class GroupBackup {
         }
         if (!denied.isEmpty()) {
             settings.putAll(Maps.filterKeys(saved.shareGroupSettings(), denied::contains));
-            messages.warning("the backup lacks the current settings of the share groups " + Formats.some(denied)
-                    + ", because this login lacks DescribeConfigs on them. " + Acls.ADVICE);
+            shortfalls
+                    .tolerated()
+                    .add("the backup lacks the current settings of the share groups " + Formats.some(denied)
+                            + ", because this login lacks DescribeConfigs on them. " + Acls.ADVICE);
         }
         return settings;
     }
@@ -256,8 +258,10 @@ final class GroupBackup {
                     + Acls.ADVICE);
         }
         if (!unsupported.isEmpty()) {
-            messages.warning("the backup lacks the share groups " + Formats.some(unsupported)
-                    + ", because brokers before Kafka 4.1 do not report their offsets");
+            shortfalls
+                    .tolerated()
+                    .add("the backup lacks the share groups " + Formats.some(unsupported)
+                            + ", because brokers before Kafka 4.1 do not report their offsets");
         }
     }
 }

@@ -28,36 +28,51 @@ final class Succession {
     }
 
     /**
+     * Something that a saved backup has, and the next one lacks.
+     *
+     * @param fades whether the loss is certain now, but will no longer show once clients have written again
+     */
+    record Loss(String text, boolean fades) {}
+
+    /**
      * Returns what would be lost if {@code next} replaced {@code saved}, other than by expiry or by the deletion of some
      * topics or groups.
      *
      * @param withRecords the topics of {@code --save-records}
+     * @param hasAllGroups false if an outage or an ACL hides groups from {@code next}
      */
-    static List<String> losses(SettingsBackup saved, SettingsBackup next, Set<String> withRecords, Evidence evidence) {
+    static List<Loss> losses(
+            SettingsBackup saved,
+            SettingsBackup next,
+            Set<String> withRecords,
+            boolean hasAllGroups,
+            Evidence evidence) {
         Map<String, Topic> current = byId(next.topics());
         List<Topic> remaining = saved.topics().stream()
                 .filter(topic -> current.containsKey(topic.id()))
                 .toList();
-        List<String> losses = new ArrayList<>();
+        List<Loss> losses = new ArrayList<>();
         if (remaining.isEmpty()
                 && !saved.topics().isEmpty()
                 && !(saved.topics().size() == 1 && evidence.clusterPredates(saved.takenAtMs()))) {
-            losses.add("the brokers show none of the saved topics");
+            losses.add(new Loss("the brokers show none of the saved topics", false));
         }
         List<String> shrunk = shrunkLogs(saved, current);
         if (!shrunk.isEmpty()) {
-            losses.add("these logs end earlier than in the saved backup: " + Formats.some(shrunk));
+            losses.add(new Loss("these logs end earlier than in the saved backup: " + Formats.some(shrunk), true));
         }
         // Kafka deletes a topic's offsets together with the topic.
         Set<String> names = remaining.stream().map(Topic::name).collect(Collectors.toSet());
         if (haveAllGroupsVanished(saved, next, names, evidence)) {
-            losses.add("all groups have lost their offsets");
+            losses.add(new Loss("all groups have lost their offsets", hasAllGroups));
         }
         for (Topic topic : saved.topics()) {
             boolean exists = current.containsKey(topic.id());
             if (!topic.records().isEmpty() && exists != withRecords.contains(topic.name())) {
-                losses.add("the saved records of " + topic.name() + " would be dropped, because "
-                        + (exists ? "--save-records no longer names the topic" : "the topic was deleted"));
+                losses.add(new Loss(
+                        "the saved records of " + topic.name() + " would be dropped, because "
+                                + (exists ? "--save-records no longer names the topic" : "the topic was deleted"),
+                        false));
             }
         }
         return losses;

@@ -24,6 +24,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -34,8 +35,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /** Reads the topics for a backup, with their settings, their offsets and the records of {@code --save-records}. */
-record TopicBackup(
-        KafkaClients kafka, Brokers cluster, SettingsBackup saved, Shortfalls shortfalls, Messages messages) {
+record TopicBackup(KafkaClients kafka, Brokers cluster, EarlierRuns earlier, Shortfalls shortfalls, Messages messages) {
     /**
      * The settings that decide which records a topic accepts, which time they get, and when they are deleted. We save
      * them even if a topic inherits them, because the new cluster may have different defaults.
@@ -69,7 +69,6 @@ record TopicBackup(
         }
         Function<String, TopicInfo> settings = kafka.settings(names);
         Map<TopicPartition, Log> logs = logs(described, settings);
-        Map<String, SettingsBackup.Topic> before = Succession.byId(saved.topics());
         Deadline transactions = Deadline.in(wait);
         List<SettingsBackup.Topic> topics = new ArrayList<>();
         for (TopicDescription topic : described) {
@@ -79,11 +78,9 @@ record TopicBackup(
                         "the topic " + topic.name() + " is being created or deleted; try again", null);
             }
             String id = topic.topicId().toString();
-            SettingsBackup.Topic earlier = before.get(id);
             List<Log> partitions = KafkaClients.partitions(topic).stream()
                     .map(partition -> Succession.continued(
-                            earlier == null ? Log.UNKNOWN : Succession.logOf(earlier, partition.partition()),
-                            logs.getOrDefault(partition, Log.UNKNOWN)))
+                            earlier.log(id, partition.partition()), logs.getOrDefault(partition, Log.UNKNOWN)))
                     .toList();
             topics.add(new SettingsBackup.Topic(
                     topic.name(),
@@ -107,13 +104,14 @@ record TopicBackup(
     }
 
     private boolean hasSavedRecords(String name) {
-        return saved.topics().stream()
+        return Stream.of(earlier.saved, earlier.newer)
+                .flatMap(backup -> backup.topics().stream())
                 .anyMatch(topic -> topic.name().equals(name) && !topic.records().isEmpty());
     }
 
     /** Tells hidden topics from deleted ones, because Kafka's list omits both, and so do the groups' offsets. */
     private void reportHidden(Set<String> shown) {
-        List<String> gone = saved.topics().stream()
+        List<String> gone = earlier.saved.topics().stream()
                 .map(SettingsBackup.Topic::name)
                 .filter(name -> !shown.contains(name))
                 .toList();
@@ -188,6 +186,15 @@ record TopicBackup(
                     + " is not compacted, but only the latest record for each key would be saved. Enable"
                     + " tiering for the topic instead");
         }
+        if (topic.partitions().stream()
+                .anyMatch(partition ->
+                        partition.leader() == null || partition.leader().isEmpty())) {
+            shortfalls
+                    .outages()
+                    .add("the backup lacks the current records of " + topic.name()
+                            + ", because a partition has no leader");
+            return earlier.records(topic.topicId().toString());
+        }
         // Only the transactions that began before these ends count, or a busy topic would never be complete.
         Map<TopicPartition, Long> ends = KafkaClients.partitions(topic).stream()
                 .collect(Collectors.toMap(
@@ -198,11 +205,7 @@ record TopicBackup(
             String lack = "the backup lacks the records of " + partition + " from offset " + stableEnd
                     + " on, because an open transaction hides them. Give --wait a longer time, or run"
                     + " 'kafka-transactions.sh find-hanging'";
-            if (hasSavedRecords(topic.name())) {
-                shortfalls.losses().add(lack);
-            } else {
-                messages.warning(lack);
-            }
+            (hasSavedRecords(topic.name()) ? shortfalls.losses() : shortfalls.tolerated()).add(lack);
         });
         CompactedRecords records = new CompactedRecords(topic.name());
         committed.forEach(KafkaClients.partitions(topic), records::add);

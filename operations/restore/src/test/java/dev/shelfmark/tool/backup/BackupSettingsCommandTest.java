@@ -93,13 +93,129 @@ final class BackupSettingsCommandTest {
     }
 
     @Test
-    void missingGroupsDoSoEvenTheFirstTime() {
+    void aFirstBackupIsWrittenDuringAnOutageAndSaysWhatItLacks() {
         loseGroups();
 
         assertThat(backUp().exits(1).warnings()).singleElement().asString().contains("groups", GROUPS + "-1");
 
+        assertThat(logIn(file)).isEqualTo(new SettingsBackup.Log(150, 200));
+        assertThat(file).content().contains("\"omissions\":[\"the backup lacks any groups");
+        broker.leaders.put(GROUPS, List.of(1, 1));
+        backUp().exits(0);
+        assertThat(file).content().contains("\"omissions\":[]");
+    }
+
+    @Test
+    void aFirstBackupIsWrittenAlthoughATopicWithRecordsHasNoLeader() {
+        broker.cleanupPolicy = "compact";
+        broker.leaders.put("orders", List.of(NO_LEADER));
+        shell.brokers.leaderless.add("orders");
+
+        backUp("--save-records=orders").exits(1);
+
+        assertThat(file).content().contains("the backup lacks the current records of orders");
+    }
+
+    @Test
+    void anEmptiedClusterDoesNotReplaceAnIncompleteFirstBackup() throws IOException {
+        loseGroups();
+        backUp().exits(1);
+        broker.leaders.put(GROUPS, List.of(1, 1));
+        shell.brokers.logRanges.put(ORDERS, new LogRange(0, 0, 0));
+
+        assertThat(isKeptOut()).contains("at 0 instead of 200");
+    }
+
+    /** Release 0.9.10 leaves such a file after an outage. */
+    @Test
+    void anEmptiedClusterIsNoFirstBackupBesideAnIncompleteFile() throws IOException {
+        backUp().exits(0);
+        Files.move(file, incomplete);
+        shell.brokers.logRanges.put(ORDERS, new LogRange(0, 0, 0));
+
+        backUp().exits(1);
+
         assertThat(file).doesNotExist();
         assertThat(logIn(incomplete)).isEqualTo(new SettingsBackup.Log(150, 200));
+        backUp("--accept-loss").exits(0);
+    }
+
+    @Test
+    void aLossIsRefusedUntilItIsAcceptedAlthoughTheLogHasGrownAgain() throws IOException {
+        backUp().exits(0);
+        shell.brokers.logRanges.put(ORDERS, new LogRange(0, 0, 0));
+        isKeptOut();
+        shell.brokers.logRanges.put(ORDERS, new LogRange(0, 0, 300));
+
+        assertThat(isKeptOut()).contains("at 0 instead of 200", "--accept-loss");
+
+        backUp("--accept-loss").exits(0);
+        assertThat(logIn(file)).as("the old start would hide new records").isEqualTo(new SettingsBackup.Log(0, 300));
+        backUp().exits(0);
+    }
+
+    @Test
+    void vanishedGroupsAreRememberedAlthoughOneHasCommittedAgain() throws IOException {
+        broker.groups.putAll(Map.of("billing", 160L, "shipping", 170L));
+        backUp().exits(0);
+        broker.groups.clear();
+        isKeptOut();
+        broker.groups.put("billing", 200L);
+
+        assertThat(isKeptOut()).contains("all groups have lost their offsets");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anOutageOrAnAclThatHidesAllGroupsEndsByItself(boolean isOutage) throws IOException {
+        broker.groups.putAll(Map.of("billing", 160L, "shipping", 170L));
+        backUp().exits(0);
+        if (isOutage) {
+            broker.leaders.put(GROUPS, List.of(NO_LEADER, NO_LEADER));
+        }
+        Set<String> absent = isOutage ? broker.unlisted : broker.hidden;
+        absent.addAll(broker.groups.keySet());
+        isKeptOut();
+        absent.clear();
+        broker.leaders.put(GROUPS, List.of(1, 1));
+
+        backUp().exits(0);
+    }
+
+    @Test
+    void anEndThatIsUnknownAfterALongOutageIsNoLoss() {
+        backUp().exits(0);
+        loseGroups();
+        shell.brokers.logRanges.put(ORDERS, new LogRange(150, 0, 900));
+        backUp().exits(1);
+        broker.leaders.put(GROUPS, List.of(1, 1));
+        shell.brokers.unanswered.put(ORDERS, OffsetKind.END);
+
+        backUp().exits(0);
+
+        assertThat(logIn(file)).isEqualTo(new SettingsBackup.Log(150, 900));
+    }
+
+    @Test
+    void aLossThatOnlyTheIncompleteFileShowsKeepsBothFiles() throws IOException {
+        backUp().exits(0);
+        byte[] whole = Files.readAllBytes(file);
+        loseGroups();
+        shell.brokers.logRanges.put(ORDERS, new LogRange(150, 0, 900));
+        backUp().exits(1);
+        byte[] newer = Files.readAllBytes(incomplete);
+        broker.leaders.put(GROUPS, List.of(1, 1));
+
+        for (long end : List.of(300L, 1_000L)) {
+            shell.brokers.logRanges.put(ORDERS, new LogRange(0, 0, end));
+            assertThat(backUp().exits(1).err()).contains("at 300 instead of 900");
+            assertThat(file).hasBinaryContent(whole);
+            assertThat(incomplete).hasBinaryContent(newer);
+        }
+
+        backUp("--accept-loss").exits(0);
+        assertThat(Path.of(file + ".20260503T101630.000Z")).hasBinaryContent(whole);
+        assertThat(Path.of(file + ".20260503T101730.000Z")).hasBinaryContent(newer);
     }
 
     @ParameterizedTest
@@ -112,9 +228,7 @@ final class BackupSettingsCommandTest {
             }
         };
 
-        backUp().exits(1);
-
-        assertThat(file).doesNotExist();
+        assertThat(backUp().exits(1).err()).contains("lacks any groups that are stored in " + GROUPS + "-0");
     }
 
     @Test
@@ -199,15 +313,21 @@ final class BackupSettingsCommandTest {
     }
 
     @Test
-    void theOnlyGroupMayGoIfItsLogHasSurvived() throws IOException {
-        Instant longAgo = shell.now;
+    void theOnlyGroupMayNotGoTogetherWithItsLog() throws IOException {
         broker.groups.put("billing", 160L);
         backUp().exits(0);
         broker.groups.clear();
         groupsLogBegins(shell.now.plusSeconds(1));
         assertThat(isKeptOut()).contains("all groups have lost their offsets");
+    }
 
-        groupsLogBegins(longAgo);
+    @Test
+    void theOnlyGroupMayGoIfItsLogHasSurvived() {
+        groupsLogBegins(shell.now);
+        broker.groups.put("billing", 160L);
+        backUp().exits(0);
+        broker.groups.clear();
+
         backUp().exits(0);
 
         assertThat(read(file).groups()).isEmpty();
@@ -370,6 +490,7 @@ final class BackupSettingsCommandTest {
 
     @Test
     void eachFileIsReplacedOnlyByItsOwnKind() {
+        backUp().exits(0);
         loseGroups();
         backUp().exits(1);
         backUp().exits(1);
@@ -386,8 +507,11 @@ final class BackupSettingsCommandTest {
     void anotherClusterReplacesNoIncompleteBackup() throws IOException {
         loseGroups();
         backUp().exits(1);
+        Files.move(file, incomplete);
         byte[] onlyBackup = Files.readAllBytes(incomplete);
         broker.clusterId = "another";
+        backUp().exits(1);
+        assertThat(read(file).clusterId()).isEqualTo("another");
 
         assertThat(backUp().exits(1).err()).contains(incomplete + " is the backup of cluster c,");
 

@@ -26,7 +26,17 @@ final class SuccessionTest {
 
     private static SettingsBackup backup(Map<String, List<Position>> shareGroups, Topic... topics) {
         return new SettingsBackup(
-                JsonFile.VERSION, "c", "", 1, List.of(topics), List.of(), List.of(), Map.of(), shareGroups, Map.of());
+                JsonFile.VERSION,
+                "c",
+                "",
+                1,
+                List.of(topics),
+                List.of(),
+                List.of(),
+                Map.of(),
+                shareGroups,
+                Map.of(),
+                List.of());
     }
 
     private static SettingsBackup backup(Topic... topics) {
@@ -35,7 +45,7 @@ final class SuccessionTest {
 
     /** Compares two backups of a cluster whose own logs prove nothing. */
     private static List<String> losses(SettingsBackup saved, SettingsBackup next, Set<String> withRecords) {
-        return Succession.losses(saved, next, withRecords, new Succession.Evidence() {
+        Succession.Evidence none = new Succession.Evidence() {
             @Override
             public boolean groupsLogPredates(String group, long timeMs) {
                 return false;
@@ -45,7 +55,10 @@ final class SuccessionTest {
             public boolean clusterPredates(long timeMs) {
                 return false;
             }
-        });
+        };
+        return Succession.losses(saved, next, withRecords, true, none).stream()
+                .map(Succession.Loss::text)
+                .toList();
     }
 
     /** Containers format empty disks with the cluster id that they are configured with. */

@@ -28,6 +28,8 @@ record Choices(
         LATER_START,
         /** Tiered records between segments, or after the last one. */
         GAPS,
-        FEWER_REPLICAS
+        FEWER_REPLICAS,
+        /** Whatever the backup says that it lacks. */
+        INCOMPLETE_BACKUP
     }
 }

@@ -75,6 +75,7 @@ final class Planner {
                 shareGroupSettings(),
                 Node.metadataTopicPartitions(brokers),
                 settings.minInSyncToSet());
+        stopAtIncompleteBackup();
         stopAtGuesses();
         AbsentSegments.remark(plan, rows, choices.accepted(), remarks);
         return new Proposal(plan, rows, remarks.notes(), remarks.decisions(), lastSegments);
@@ -180,6 +181,18 @@ final class Planner {
             all.put(group, own);
         }
         return all;
+    }
+
+    private void stopAtIncompleteBackup() {
+        if (choices.accepted().contains(Choices.Loss.INCOMPLETE_BACKUP)) {
+            backup.omissions().forEach(omission -> remarks.note("the backup is incomplete", omission));
+        } else {
+            remarks.stop(
+                    "The backup is incomplete, and a group that it lacks would skip the restored records. Its run reported",
+                    backup.omissions(),
+                    "Use a whole backup (docs/guides/backup.md#choose-between-the-two-files). If you have no better one,"
+                            + " add:\n--accept-incomplete-backup");
+        }
     }
 
     private void stopAtGuesses() {

@@ -140,6 +140,11 @@ public final class RestoreClusterCommand extends ToolCommand {
     private boolean acceptFewerReplicas;
 
     @Option(
+            names = "--accept-incomplete-backup",
+            description = "Use a backup that lacks something, such as the groups that an outage was hiding.")
+    private boolean acceptIncompleteBackup;
+
+    @Option(
             names = "--share-groups",
             split = ",",
             paramLabel = "GROUP",
@@ -247,6 +252,9 @@ public final class RestoreClusterCommand extends ToolCommand {
         if (acceptFewerReplicas) {
             accepted.add(Loss.FEWER_REPLICAS);
         }
+        if (acceptIncompleteBackup) {
+            accepted.add(Loss.INCOMPLETE_BACKUP);
+        }
         Set<String> named = Set.of(CommandKeys.NONE).equals(shareGroups) ? Set.of() : shareGroups;
         return new Choices(excluded, included, partitionCounts, named, accepted);
     }
@@ -271,7 +279,10 @@ public final class RestoreClusterCommand extends ToolCommand {
             throw CommandException.usage(backupFile + " is the backup of cluster " + backup.clusterId() + ", not of "
                     + clusterId + "; correct --cluster or --settings-backup");
         }
-        return backup;
+        // In format 2, only the file's name tells.
+        return backup.version() < JsonFile.VERSION && backupFile.toString().endsWith(".incomplete")
+                ? backup.withOmissions(List.of("an outage was hiding groups or log start offsets"))
+                : backup;
     }
 
     private void requireEmptyDirectory() {

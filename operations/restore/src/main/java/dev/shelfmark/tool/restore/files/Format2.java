@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Reads the files of format 2, which has no share groups, no tiered ends, and no partition count of the metadata topic.
+ * Reads the files of format 2, which has no share groups, no tiered ends, no omissions, and no partition count of the metadata topic.
  * The result keeps the version 2, so that a caller can tell "none" from "not saved".
  */
 final class Format2 {
@@ -32,7 +32,17 @@ final class Format2 {
             Map<String, List<Position>> groups) {
         SettingsBackup upgrade() {
             return new SettingsBackup(
-                    version, clusterId, bootstrapServers, takenAtMs, topics, acls, quotas, groups, Map.of(), Map.of());
+                    version,
+                    clusterId,
+                    bootstrapServers,
+                    takenAtMs,
+                    topics,
+                    acls,
+                    quotas,
+                    groups,
+                    Map.of(),
+                    Map.of(),
+                    List.of());
         }
     }
 

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param groups the committed offsets, by group id
  * @param shareGroups the start offsets of the share groups, by group id; their metadata is always empty
  * @param shareGroupSettings the share groups' own settings, such as {@code share.isolation.level}, by group id
+ * @param omissions why the backup is incomplete, each a sentence without its full stop; empty for a whole backup
  */
 public record SettingsBackup(
         int version,
@@ -30,11 +31,27 @@ public record SettingsBackup(
         List<Quota> quotas,
         Map<String, List<Position>> groups,
         Map<String, List<Position>> shareGroups,
-        Map<String, Map<String, String>> shareGroupSettings) {
+        Map<String, Map<String, String>> shareGroupSettings,
+        List<String> omissions) {
 
     /** An empty backup, which is used when the operator has none. */
     public static final SettingsBackup NONE = new SettingsBackup(
-            JsonFile.VERSION, "", "", 0, List.of(), List.of(), List.of(), Map.of(), Map.of(), Map.of());
+            JsonFile.VERSION, "", "", 0, List.of(), List.of(), List.of(), Map.of(), Map.of(), Map.of(), List.of());
+
+    public SettingsBackup withOmissions(List<String> reasons) {
+        return new SettingsBackup(
+                version,
+                clusterId,
+                bootstrapServers,
+                takenAtMs,
+                topics,
+                acls,
+                quotas,
+                groups,
+                shareGroups,
+                shareGroupSettings,
+                reasons);
+    }
 
     public String counts() {
         long unknown = topics.stream()

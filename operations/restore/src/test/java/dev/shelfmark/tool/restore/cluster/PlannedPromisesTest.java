@@ -62,7 +62,8 @@ class PlannedPromisesTest {
                 List.of(),
                 Map.of("billing", positions),
                 Map.of("workers", sharePositions),
-                Map.of());
+                Map.of(),
+                List.of());
         List<Node> nodes = new ArrayList<>(List.of(node("controller", 9, controllerFile)));
         for (int id = 1; id <= 3; id++) {
             nodes.add(node("broker", id, brokerFile));

@@ -125,7 +125,17 @@ class PlannerTest {
         var groups = Map.of("readers", List.of(new SettingsBackup.Position("orders", 0, 500, 9, "")));
         return new LostTopics(
                 new SettingsBackup(
-                        1, "lost", "", BACKUP_MS, List.of(topic), List.of(), List.of(), groups, Map.of(), Map.of()),
+                        1,
+                        "lost",
+                        "",
+                        BACKUP_MS,
+                        List.of(topic),
+                        List.of(),
+                        List.of(),
+                        groups,
+                        Map.of(),
+                        Map.of(),
+                        List.of()),
                 NOW);
     }
 

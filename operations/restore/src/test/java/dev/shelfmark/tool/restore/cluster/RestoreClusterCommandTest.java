@@ -157,6 +157,29 @@ class RestoreClusterCommandTest {
     }
 
     @Test
+    void anIncompleteBackupMustBeAccepted() throws IOException {
+        String backup = backupOfPayments();
+        Path file = directory.resolve("settings.json");
+        String omission = "the backup lacks some groups";
+        Files.writeString(
+                file, Files.readString(file).replace("\"omissions\":[]", "\"omissions\":[\"" + omission + "\"]"));
+
+        assertThat(run(backup).exits(1).err()).contains(omission, "--accept-incomplete-backup");
+
+        assertThat(run(backup, "--accept-incomplete-backup").exits(0).err()).contains(omission);
+    }
+
+    @Test
+    void anIncompleteBackupOfFormat2IsKnownByItsName() throws IOException {
+        Path file = Files.writeString(directory.resolve("settings.json.incomplete"), """
+                {"version": 2, "clusterId": "%s", "bootstrapServers": "", "takenAtMs": 0,
+                 "topics": [], "acls": [], "quotas": [], "groups": {}}
+                """.formatted(Shell.CLUSTER));
+
+        assertThat(run("--settings-backup=" + file).exits(1).err()).contains("--accept-incomplete-backup");
+    }
+
+    @Test
     void aTopicThatIsNotInTheBackupMayStartAnywhere() {
         tier(Shell.CLUSTER, "payments", 500);
 
@@ -508,7 +531,8 @@ class RestoreClusterCommandTest {
                         List.of(),
                         Map.of(),
                         Map.of(),
-                        Map.of()));
+                        Map.of(),
+                        List.of()));
         return "--settings-backup=" + file;
     }
 
@@ -686,7 +710,8 @@ class RestoreClusterCommandTest {
                         List.of(),
                         groups,
                         Map.of(),
-                        Map.of()));
+                        Map.of(),
+                        List.of()));
         return "--settings-backup=" + file;
     }
 
@@ -733,7 +758,8 @@ class RestoreClusterCommandTest {
                 List.of(),
                 Map.of(),
                 Map.of(),
-                Map.of());
+                Map.of(),
+                List.of());
     }
 
     @Test

@@ -50,7 +50,17 @@ final class JsonFileTest {
         var topic = new SettingsBackup.Topic("orders", "id", 1, Map.of(), Set.of(), List.of(new Log(1, 9, 5)), records);
         var settings = Map.of("billing", Map.of("share.isolation.level", "read_committed"));
         return new SettingsBackup(
-                JsonFile.VERSION, "lost", "", 7, List.of(topic), List.of(), List.of(), Map.of(), BILLING, settings);
+                JsonFile.VERSION,
+                "lost",
+                "",
+                7,
+                List.of(topic),
+                List.of(),
+                List.of(),
+                Map.of(),
+                BILLING,
+                settings,
+                List.of());
     }
 
     @Test

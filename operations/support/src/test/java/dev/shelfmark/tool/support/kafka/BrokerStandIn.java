@@ -106,6 +106,9 @@ public final class BrokerStandIn implements AutoCloseable {
 
     public volatile String clusterId = "c";
 
+    /** The only setting of every topic. */
+    public volatile String cleanupPolicy = "delete";
+
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final ServerSocket frozen = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final MetadataResponseBroker advertised = new MetadataResponseBroker().setNodeId(1);
@@ -135,7 +138,7 @@ public final class BrokerStandIn implements AutoCloseable {
     }
 
     /** Adds a fixed answer to another kind of request. Call this before the first client connects. */
-    void support(ApiKeys request, ApiMessage answer) {
+    public void support(ApiKeys request, ApiMessage answer) {
         answers.put(request, unused -> answer);
     }
 
@@ -275,10 +278,10 @@ public final class BrokerStandIn implements AutoCloseable {
         return answer;
     }
 
-    private static ApiMessage settings(DescribeConfigsRequestData request) {
+    private ApiMessage settings(DescribeConfigsRequestData request) {
         var setting = new DescribeConfigsResourceResult()
                 .setName("cleanup.policy")
-                .setValue("delete")
+                .setValue(cleanupPolicy)
                 .setConfigSource((byte) 1);
         return new DescribeConfigsResponseData()
                 .setResults(request.resources().stream()
