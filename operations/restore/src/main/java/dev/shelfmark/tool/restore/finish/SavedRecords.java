@@ -7,6 +7,8 @@ import dev.shelfmark.tool.restore.files.Plan;
 import dev.shelfmark.tool.restore.files.SettingsBackup.SavedRecord;
 import dev.shelfmark.tool.support.console.Shell;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.LogRange;
+import dev.shelfmark.tool.support.kafka.ReplicationWait;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -17,7 +19,6 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
@@ -48,7 +49,6 @@ record SavedRecords(NewCluster cluster, Plan plan, String forKafkasTools) {
         List<Pending> all = new ArrayList<>();
         for (Plan.Topic topic : plan.topics()) {
             if (!topic.records().isEmpty()) {
-                cluster.showStep("reading " + topic.name());
                 TopicContents contents = new TopicContents(topic.records());
                 read(topic, contents);
                 TopicInfo settings =
@@ -62,11 +62,16 @@ record SavedRecords(NewCluster cluster, Plan plan, String forKafkasTools) {
     }
 
     private void read(Plan.Topic topic, TopicContents contents) {
-        var latest = cluster.offsets(topic.partitions(), OffsetSpec.latest());
-        Map<TopicPartition, Long> ends = topic.partitions().stream()
+        Map<TopicPartition, Long> firstOffsets = topic.partitions().stream()
                 .collect(Collectors.toMap(
-                        Plan.Partition::name,
-                        partition -> latest.apply(partition).offset()));
+                        Plan.Partition::name, partition -> partition.log().end()));
+        var replication = new ReplicationWait(
+                cluster.kafka(),
+                topic.name(),
+                plan.firstProducerId(),
+                () -> cluster.showStep("reading " + topic.name()));
+        Map<TopicPartition, Long> ends =
+                Maps.transformValues(replication.await(firstOffsets, Deadline.in(cluster.timeout())), LogRange::end);
         CommittedRecords records = new CommittedRecords(cluster.kafka(), topic.name());
         if (!records.awaitTransactions(ends, Deadline.in(cluster.timeout()), cluster.progress())
                 .isEmpty()) {

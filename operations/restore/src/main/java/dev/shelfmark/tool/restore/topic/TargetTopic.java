@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.restore.topic;
 
+import com.google.common.collect.Maps;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.tool.storage.reader.OffsetRange;
 import dev.shelfmark.tool.storage.reader.RemoteStorage;
@@ -7,17 +8,14 @@ import dev.shelfmark.tool.storage.reader.TieredLogReader;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.KafkaClients;
 import dev.shelfmark.tool.support.kafka.LogRange;
+import dev.shelfmark.tool.support.kafka.ReplicationWait;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
-import org.apache.kafka.clients.admin.DescribeProducersOptions;
-import org.apache.kafka.clients.admin.DescribeProducersResult;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
@@ -84,7 +82,8 @@ final class TargetTopic {
             throw CommandException.refused(
                     "topic " + name + " cannot take the records: " + String.join("; ", objections));
         }
-        Map<TopicPartition, LogRange> ranges = awaitReplication(topic);
+        Map<TopicPartition, LogRange> ranges = new ReplicationWait(kafka, name, 0, checkpoint)
+                .await(Maps.toMap(KafkaClients.partitions(topic), partition -> 0L), Deadline.in(IDLE_LIMIT));
         Map<Integer, Position> positions = new HashMap<>();
         for (DeletedLog log : logs) {
             TopicPartition partition = new TopicPartition(name, log.number());
@@ -95,44 +94,6 @@ final class TargetTopic {
             positions.put(log.number(), range.end() == 0 ? new Position(0, 0) : compare(log, partition, range.end()));
         }
         return positions;
-    }
-
-    /**
-     * Returns the topic's offsets once they include every record that its leaders have. A run that was killed may have
-     * left records above the high watermark, which we would write again. Only their producer's sequence shows them.
-     */
-    private Map<TopicPartition, LogRange> awaitReplication(TopicDescription topic) {
-        Set<TopicPartition> partitions = Set.copyOf(KafkaClients.partitions(topic));
-        String action = "describe the producers of " + name;
-        KafkaClients.Led led = kafka.awaitLeaders(action, partitions);
-        var options = new DescribeProducersOptions().timeoutMs(led.timeoutMs());
-        var producers = kafka.get(
-                action,
-                kafka.admin().describeProducers(led.partitions(), options).all());
-        Map<TopicPartition, LogRange> ranges = new HashMap<>();
-        BooleanSupplier isReplicated = () -> {
-            checkpoint.run();
-            ranges.putAll(kafka.logRanges(partitions));
-            return producers.entrySet().stream()
-                    .allMatch(each -> appended(each.getValue())
-                            <= ranges.getOrDefault(each.getKey(), LogRange.UNKNOWN)
-                                    .end());
-        };
-        Deadline.in(IDLE_LIMIT).await(POLL, isReplicated);
-        if (!isReplicated.getAsBoolean()) {
-            throw CommandException.kafka(
-                    "the last records of " + name
-                            + " have not reached its in-sync replicas for a minute; run the command again",
-                    null);
-        }
-        return ranges;
-    }
-
-    /** Returns how many records the leader has appended at least, since each producer counts its own from 0. */
-    private static long appended(DescribeProducersResult.PartitionProducerState state) {
-        return state.activeProducers().stream()
-                .mapToLong(producer -> producer.lastSequence() + 1L)
-                .sum();
     }
 
     /** Checks that the records in a target partition are a prefix of its source, and returns where to continue. */
