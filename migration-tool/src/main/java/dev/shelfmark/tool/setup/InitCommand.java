@@ -19,6 +19,9 @@ import dev.shelfmark.tool.support.cluster.ExpectedPartitions;
 import dev.shelfmark.tool.support.cluster.MarkerStatus;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.failure.ExitCode;
+import dev.shelfmark.tool.support.groups.GroupGuard;
+import dev.shelfmark.tool.support.groups.SkipOption;
 import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
@@ -82,10 +85,14 @@ public final class InitCommand extends ToolCommand {
     @Option(
             names = "--accept-data-loss",
             paramLabel = "CLUSTER",
-            description = "Register the cluster even though it has tiered data. Give the cluster's id to confirm"
-                    + " that you accept the loss: brokers will move their log start offsets, and may"
-                    + " delete the data. A configured bucket must still be empty.")
+            description =
+                    "Register the cluster even though it has tiered data. Give the cluster's id to confirm"
+                            + " that you accept the loss: brokers will move their log start offsets, and may"
+                            + " delete the data. A configured bucket must still be empty, and no consumer group may skip intact records.")
     private @Nullable String acceptDataLoss;
+
+    @Mixin
+    private final SkipOption skipping = new SkipOption();
 
     @Option(
             names = "--metadata-topic-partitions",
@@ -125,10 +132,10 @@ public final class InitCommand extends ToolCommand {
                     identity.requireNoSecondCluster(context().now());
                     identity.requireSameCluster(context().now());
                 }
-                NewCluster cluster = checkWithBrokers(kafka);
+                brokersHaveThePlugin = BrokerInstructions.areFollowedBy(kafka);
+                NewCluster cluster = checkWithBrokers(kafka, brokersHaveThePlugin);
                 Optional<Integer> newTopic =
                         kafka.hasMetadataTopic() ? Optional.empty() : Optional.of(partitionsOfNewTopic(kafka));
-                brokersHaveThePlugin = BrokerInstructions.areFollowedBy(kafka);
                 register(administration, cluster);
                 // Kafka's own manager may have created the topic while we were creating the schema.
                 writeMarker(kafka, newTopic.filter(partitions -> !kafka.hasMetadataTopic()), brokersHaveThePlugin);
@@ -148,6 +155,7 @@ public final class InitCommand extends ToolCommand {
                 && target().clusters().find(id).isPresent();
         if (!known) {
             requireNew(cluster);
+            cluster.unread().ifPresent(UnreadRecords::moveGroups);
         }
         roles.createIfAsked(administration, out()::println);
         administration.migrate().forEach(step -> out().println("done: " + step));
@@ -167,6 +175,9 @@ public final class InitCommand extends ToolCommand {
                         .isPresent()) {
             out().println(cluster.howChecked());
             out().println("cluster " + id + " is registered as ready");
+            if (!cluster.unread().map(UnreadRecords::lookAgain).orElse(true)) {
+                exitWith(ExitCode.REFUSED.code());
+            }
         } else {
             reportRegistered(id);
         }
@@ -259,10 +270,10 @@ public final class InitCommand extends ToolCommand {
                 throw CommandException.refused(notNew + cluster.objection()
                         + ". With an empty catalogue, brokers would permanently raise their log start offsets and"
                         + " delete segments within seconds. Import the metadata with 'shelfmark migrate', recover a"
-                        + " lost catalogue with 'shelfmark repair', or move the consumer groups past the tiered"
-                        + " offsets and accept the loss with --accept-data-loss "
+                        + " lost catalogue with 'shelfmark repair', or accept the loss with --accept-data-loss "
                         + cluster.id() + ". Nothing was changed");
             }
+            cluster.unread().ifPresent(UnreadRecords::requireNoSkips);
             out().println("cluster " + cluster.id() + " loses all of its tiered data; " + cluster.objection());
         }
     }
@@ -272,9 +283,10 @@ public final class InitCommand extends ToolCommand {
      *
      * @param howChecked what was checked, for the operator and the cluster's record
      * @param objection the evidence that the cluster is not new, or null if there is none
+     * @param unread empty if no broker was asked
      */
     private record NewCluster(
-            String id, String howChecked, @Nullable String objection) {}
+            String id, String howChecked, @Nullable String objection, Optional<UnreadRecords> unread) {}
 
     private NewCluster confirmedByOperator() {
         if (clusterId == null) {
@@ -290,10 +302,11 @@ public final class InitCommand extends ToolCommand {
         return new NewCluster(
                 clusterId,
                 "not checked: no broker was asked whether " + MetadataTopic.NAME + " holds records (--no-broker-check)",
-                null);
+                null,
+                Optional.empty());
     }
 
-    private static NewCluster checkWithBrokers(Brokers kafka) {
+    private NewCluster checkWithBrokers(Brokers kafka, boolean brokersHaveThePlugin) {
         MetadataTopic topic = kafka.metadataTopic().orElse(null);
         List<Coverage.Gap> tiered = Coverage.allTiered(kafka);
         String name = "topic " + MetadataTopic.NAME;
@@ -310,6 +323,8 @@ public final class InitCommand extends ToolCommand {
                         + ", but is empty now";
             }
         }
-        return new NewCluster(kafka.clusterId(), howChecked, objection);
+        GroupGuard groups = new GroupGuard(kafka.groups(), skipping, progress());
+        UnreadRecords unread = new UnreadRecords(groups, Coverage.losses(tiered, kafka), brokersHaveThePlugin);
+        return new NewCluster(kafka.clusterId(), howChecked, objection, Optional.of(unread));
     }
 }

@@ -13,6 +13,7 @@ import dev.shelfmark.tool.Shell.Result;
 import dev.shelfmark.tool.migrate.shared.BrokerInstructions;
 import dev.shelfmark.tool.support.cluster.CutoverMarker;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import dev.shelfmark.tool.support.kafka.MetadataTopic.Offsets;
@@ -308,6 +309,47 @@ class InitCommandTest {
         assertThat(shell.provider.database.clusters().get(0).registeredAsNew())
                 .as("brokers with tiered logs would stay closed")
                 .isFalse();
+    }
+
+    /** Tiers offsets 0 to 299 of a partition, and gives the group billing an offset among them. */
+    private TopicPartition tierUnreadRecords() {
+        TopicPartition orders = new TopicPartition("orders", 2);
+        shell.localStart(UUID.randomUUID(), "orders", 2, 300);
+        shell.brokers.logRanges.put(orders, new LogRange(0, 0, 400));
+        shell.brokers.groups.commit("billing", orders, 100);
+        shell.brokers.groups.commit("prompt", orders, 350);
+        return orders;
+    }
+
+    private Result giveUp(String more) {
+        return shell.runConfigured("init --bootstrap-server broker:9092 --accept-data-loss " + Shell.CLUSTER + more);
+    }
+
+    @Test
+    void aGroupMustReadWhatKafkasOwnManagerStillServesUnlessItIsAccepted() {
+        TopicPartition orders = tierUnreadRecords();
+
+        assertThat(giveUp("").exits(1).err()).contains("must read up to offset 300", "--accept-skipping billing\n");
+        assertThat(shell.provider.schemaVersion).isZero();
+        assertThat(shell.brokers.groups.offset("billing", orders)).isEqualTo(100);
+
+        giveUp(" --accept-skipping billing").exits(0);
+        assertThat(shell.brokers.groups.offset("billing", orders)).isEqualTo(300);
+    }
+
+    @Test
+    void aGroupThatWaitsForThePluginIsMovedOnceItIsStopped() {
+        TopicPartition orders = tierUnreadRecords();
+        shell.brokers.settings.put(1, PLUGIN);
+        shell.brokers.groups.running.add("billing");
+
+        assertThat(giveUp("").exits(1).err()).contains("Stop billing now");
+        assertThat(shell.provider.schemaVersion).isZero();
+
+        shell.brokers.groups.running.clear();
+        giveUp("").exits(0);
+        assertThat(shell.brokers.groups.offset("billing", orders)).isEqualTo(300);
+        assertThat(shell.brokers.groups.offset("prompt", orders)).isEqualTo(350);
     }
 
     @Test
