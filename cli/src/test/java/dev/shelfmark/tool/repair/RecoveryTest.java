@@ -32,6 +32,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -205,6 +207,33 @@ final class RecoveryTest extends TieredCluster {
         assertThat(rows()).map(SegmentRecord::segmentId).containsExactly(known.segmentId());
         assertThat(object(orders, later, "log")).doesNotExist();
         check("").exits(0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", " --yes"})
+    void brokersThatAreTooOldAreRefusedBeforeTheClusterIsRegistered(String confirmation) {
+        upload(segment(0, 99));
+        shell.brokers.write(0, new byte[1]);
+        shell.brokers.before39 = Set.of(1);
+
+        assertThat(repair(confirmation).exits(1).err()).contains("needs Kafka 3.9");
+
+        assertThat(state()).isNull();
+    }
+
+    @Test
+    void soAreBrokersThatRunKafkasOwnManager() {
+        upload(segment(0, 99));
+        shell.brokers.write(0, new byte[1]);
+        shell.brokers.settings.put(
+                1,
+                Map.of(
+                        "remote.log.metadata.manager.class.name",
+                        "org.apache.kafka.server.log.remote.metadata.storage.TopicBasedRemoteLogMetadataManager"));
+
+        assertThat(repair(" --yes").exits(1).err()).contains("shelfmark migrate");
+
+        assertThat(state()).isNull();
     }
 
     @Test

@@ -229,7 +229,6 @@ record OfflineRepair(
             return;
         }
         if (brokers.hasMetadataTopic()) {
-            brokers.requireReleaseFor("'shelfmark repair'");
             throw staysPaused("not every broker uses this database, and some may still write to Kafka's metadata"
                     + " topic. Restart those brokers with the plugin. If the cluster has never used a catalogue, set its state"
                     + " to importing and run 'shelfmark migrate'");

@@ -13,6 +13,7 @@ import dev.shelfmark.tool.check.snapshot.CatalogueMode;
 import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import dev.shelfmark.tool.support.cluster.ClusterIdentity;
 import dev.shelfmark.tool.support.cluster.SharedTopics;
+import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.Shell;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
@@ -116,9 +117,33 @@ record RepairPlanner(
         }
     }
 
+    /**
+     * Brokers without the plugin would never acknowledge the pause, and the cluster would be left registered as
+     * recovering. A broker that refuses the catalogue proves that the cluster has used one.
+     */
+    private void requirePlugin(Brokers brokers) {
+        if (checker.refusals().isCatalogueRefused()) {
+            return;
+        }
+        brokers.requireReleaseFor("'shelfmark repair'");
+        Set<Integer> without = brokers.hasMetadataTopic()
+                ? new ClusterIdentity(session.store().store(), brokers).brokersWithoutPlugin()
+                : Set.of();
+        if (!without.isEmpty()) {
+            throw CommandException.refused("nothing was changed, because these brokers run Kafka's own manager, and may"
+                            + " still write to its topic: " + Formats.some(without))
+                    .withSteps(List.of(
+                            "If the cluster has never used a catalogue, run 'shelfmark migrate' instead.",
+                            "Otherwise, restart those brokers with the plugin, and run this again."));
+        }
+    }
+
     private void requireRecoverable(Finding reason, CatalogueMode ofCatalogue) {
-        session.requireRightBucket(checker, ofCatalogue);
         Brokers brokers = session.brokers();
+        if (brokers != null && ofCatalogue == CatalogueMode.PAUSED) {
+            requirePlugin(brokers);
+        }
+        session.requireRightBucket(checker, ofCatalogue);
         // Without brokers we cannot verify the catalogue, so only go ahead if the operator expects it to stay paused.
         boolean mayStayPaused = unknownTopics || checker.state() == ClusterState.RECOVERING;
         boolean lacksBrokers = brokers == null && !mayStayPaused;

@@ -168,6 +168,13 @@ final class WithoutDatabaseBrokerTest {
             ask(cluster, 0, "state", config);
             assertThat(ask(cluster, 1, "repair", "--yes", "--wait=0s", config, bucket))
                     .contains("Kafka 3.9");
+            // The refused repair has not registered the cluster.
+            assertThat(run("init", "--cluster=" + cluster.clusterId(), "--no-broker-check", config)
+                            .exits(0)
+                            .output())
+                    .contains("is registered as ready");
+            run("state", "set", cluster.clusterId(), "recovering", "--yes", "--note=old", config)
+                    .exits(0);
             assertThat(ask(cluster, 1, "report", "--file=" + directory.resolve("report.html"), config))
                     .contains(unexamined);
             assertThat(ask(cluster, 1, "history", config)).contains("rows may be missing");

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.support.cluster;
 
+import com.google.common.collect.Maps;
 import dev.shelfmark.audit.status.ClusterStatus;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.CatalogueStore;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -123,6 +125,14 @@ public record ClusterIdentity(CatalogueStore store, Brokers brokers) {
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns the running brokers whose settings name Kafka's own manager. Brokers that hide theirs are left out. */
+    public Set<Integer> brokersWithoutPlugin() {
+        Set<Integer> running = Maps.filterValues(brokers.registeredBrokers(), Boolean::booleanValue)
+                .keySet();
+        return new TreeSet<>(Maps.filterValues(brokers.brokerSettings(running), ClusterIdentity::namesKafkasOwnManager)
+                .keySet());
     }
 
     /** Anybody with a broker's login can choose the name of a process. */

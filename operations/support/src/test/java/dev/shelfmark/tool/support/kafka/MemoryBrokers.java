@@ -357,9 +357,11 @@ public final class MemoryBrokers implements Brokers {
         return asked;
     }
 
+    public Set<Integer> before39 = Set.of();
+
     @Override
     public Set<Integer> brokersBefore39(ClusterLayout layout) {
-        return Set.of();
+        return before39;
     }
 
     @Override
