@@ -32,7 +32,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -135,9 +134,6 @@ public final class JdbcListing implements CatalogueListing {
             order by version
             limit :limit
             """;
-
-    /** A time in the year 33,658. */
-    private static final double MAX_SECONDS = 1e12;
 
     private final CatalogueStore store;
     private final Database database;
@@ -244,22 +240,21 @@ public final class JdbcListing implements CatalogueListing {
     @Override
     public Page<RecordedChange> searchHistory(
             PartitionKey key, ChangeSearch search, @Nullable String after, int limit) {
-        long sinceMs = search.sinceMs();
-        Integer[] otherStates = search.states().isEmpty() ? new Integer[0] : SqlCriteria.codesOfAllBut(search.states());
-        // One millisecond earlier, because the value is a floating-point number.
-        double sinceSeconds = sinceMs <= 0 ? Double.NEGATIVE_INFINITY : Math.min((sinceMs - 1) / 1000.0, MAX_SECONDS);
         long afterVersion = after == null ? 0 : Position.parse(after).number();
         return database.run(Request.read("list.history", key), session -> {
-            Query query = session.query(HISTORY, key)
-                    .bind("afterVersion", afterVersion)
-                    .bind("sinceSeconds", sinceSeconds)
-                    .bind("otherStates", otherStates)
-                    .bind("segmentId", Objects.toString(search.segmentId(), null));
+            Query query = SqlCriteria.bind(session.query(HISTORY, key), search).bind("afterVersion", afterVersion);
             return page(session, query, limit, row -> {
                 long version = row.getLong("version");
                 return ListedRow.read(Position.of(version), () -> Long.toString(version), row, Rows::change);
             });
         });
+    }
+
+    @Override
+    public List<Boolean> mayHaveChanges(List<PartitionKey> keys, ChangeSearch search) {
+        return database.run(
+                Request.read("list.history", keys.get(0).clusterId()),
+                session -> HistorySieve.read(session, keys, search));
     }
 
     /** Reads one row more than the page holds, to see whether there is another page. */

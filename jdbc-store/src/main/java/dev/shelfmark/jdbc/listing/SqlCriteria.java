@@ -1,12 +1,14 @@
 package dev.shelfmark.jdbc.listing;
 
+import dev.shelfmark.store.admin.ChangeSearch;
+import java.util.Objects;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.admin.SegmentCriteria;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jdbi.v3.core.statement.Query;
 
-/** The SQL equivalent of {@link SegmentCriteria#selects}. */
+/** The SQL equivalent of {@link SegmentCriteria#selects}, and the parameters of a {@link ChangeSearch}. */
 final class SqlCriteria {
 
     /** The condition on the segment {@code s}. It passes an unknown state, so that the row is reported as unreadable. */
@@ -14,6 +16,9 @@ final class SqlCriteria {
             s.state <> all (:otherStates) and s.event_timestamp_ms between :minEventTimestampMs and :maxEventTimestampMs
             and s.max_timestamp_ms <= :maxTimestampMs and s.end_offset >= :minEndOffset
             """;
+
+    /** A time in the year 33,658. */
+    private static final double MAX_SECONDS = 1e12;
 
     private SqlCriteria() {}
 
@@ -25,7 +30,16 @@ final class SqlCriteria {
                 .bind("minEndOffset", criteria.minEndOffset());
     }
 
-    static Integer[] codesOfAllBut(Set<SegmentState> states) {
+    static Query bind(Query query, ChangeSearch search) {
+        long sinceMs = search.sinceMs();
+        // One millisecond earlier, because the value is a floating-point number.
+        double sinceSeconds = sinceMs <= 0 ? Double.NEGATIVE_INFINITY : Math.min((sinceMs - 1) / 1000.0, MAX_SECONDS);
+        return query.bind("sinceSeconds", sinceSeconds)
+                .bind("otherStates", search.states().isEmpty() ? new Integer[0] : codesOfAllBut(search.states()))
+                .bind("segmentId", Objects.toString(search.segmentId(), null));
+    }
+
+    private static Integer[] codesOfAllBut(Set<SegmentState> states) {
         return Stream.of(SegmentState.values())
                 .filter(state -> !states.contains(state))
                 .map(state -> (int) state.code())

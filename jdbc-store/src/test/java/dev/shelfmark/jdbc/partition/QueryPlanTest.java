@@ -1,5 +1,6 @@
 package dev.shelfmark.jdbc.partition;
 
+import dev.shelfmark.jdbc.listing.HistorySieve;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.jdbc.JdbcStoreProvider;
@@ -377,6 +378,15 @@ final class QueryPlanTest {
             assertThat(explained.toString()).contains("state_change_pkey", "state_change_group_pkey");
             assertThat(explained.pages()).as(explained.toString()).isLessThan(150);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theSieveGivesUpOnALongHistory(boolean generic) {
+        Explained explained = search(HistorySieve.STATEMENT, generic, "sinceSeconds", "0::float8");
+        assertThat(explained.toString()).contains("state_change_pkey", "state_change_group_pkey");
+        // Each of the hundred large groups has its arrays on pages of their own.
+        assertThat(explained.pages()).as(explained.toString()).isLessThan(600);
     }
 
     @ParameterizedTest

@@ -222,6 +222,12 @@ public record CatalogueRows(CatalogueListing listing, Runnable beforeEachRequest
         });
     }
 
+    /** Returns the partitions, in the given order, without those in whose history the store rules out a match. */
+    Iterator<ListedPartition> thatMayHaveChanges(List<ListedPartition> partitions, ChangeSearch search) {
+        Iterator<Boolean> answers = scan().mayHaveChanges(keys(partitions), search);
+        return partitions.stream().filter(partition -> answers.next()).iterator();
+    }
+
     /** Returns a partition's history. The store may leave out the entries that the search does not select. */
     Pages<RecordedChange> history(PartitionKey key, ChangeSearch search) {
         Pages<RecordedChange> pages =

@@ -223,7 +223,7 @@ public final class ListingCatalogue implements Catalogue {
                     : rows.thatMayHaveHad(segmentId, rows.partitions(filter));
         });
         return LazyStreams.flatten(
-                partitions.iterator(),
+                rows.thatMayHaveChanges(partitions, conditions.changes()),
                 partition -> {
                     Stream<RecordedChange> entries =
                             LazyStreams.of(rows.history(partition.key(), conditions.changes()));

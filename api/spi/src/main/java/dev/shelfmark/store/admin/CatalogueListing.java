@@ -230,6 +230,19 @@ public interface CatalogueListing extends AutoCloseable {
         return historySince(key, search.sinceMs(), after, limit);
     }
 
+    /**
+     * Tells for the first few partitions of a list whether {@link #searchHistory} is worth a request. False means that the
+     * partition's history has neither a change that the search selects, nor an unreadable row that might be one. True is
+     * always allowed, and is the default, so a store should override this if its server can examine many partitions at once.
+     * {@link PartitionScan#mayHaveChanges} goes through a whole list.
+     *
+     * @param keys from 1 to {@link #MAX_PAGE} partitions of one cluster
+     * @return at least one result, in the order of the keys
+     */
+    default List<Boolean> mayHaveChanges(List<PartitionKey> keys, ChangeSearch search) {
+        return Collections.nCopies(keys.size(), true);
+    }
+
     /** Returns the whole history of a partition. */
     default Pages<RecordedChange> history(PartitionKey key) {
         return Pages.of(after -> history(key, after, MAX_PAGE));

@@ -149,6 +149,12 @@ public final class PacedListing implements CatalogueListing {
     }
 
     @Override
+    public List<Boolean> mayHaveChanges(List<PartitionKey> keys, ChangeSearch search) {
+        return paced(
+                "listing of the history of " + keys.get(0), () -> listing.mayHaveChanges(keys, search), List::size);
+    }
+
+    @Override
     public Matches search(List<PartitionKey> keys, Kept kept, SegmentSearch search, @Nullable String after) {
         return paced(
                 "listing of the segments of " + keys.get(0),

@@ -85,6 +85,11 @@ public final class PartitionScan {
                                 .get(0)));
     }
 
+    /** Iterates over the partitions like {@link #iterate}, with the answer of {@link CatalogueListing#mayHaveChanges} for each. */
+    public Iterator<Boolean> mayHaveChanges(List<PartitionKey> keys, ChangeSearch search) {
+        return inSets(keys, set -> listing.mayHaveChanges(set, search), (key, answer) -> answer);
+    }
+
     /** Reads the next set whenever the iteration needs it, and makes an item of each partition's share. */
     private <S, T> Iterator<T> inSets(
             List<PartitionKey> keys, Function<List<PartitionKey>, List<S>> read, BiFunction<PartitionKey, S, T> item) {

@@ -376,6 +376,31 @@ public abstract class ListingContract extends StoreContract {
         }
     }
 
+    @Test
+    @DisplayName("No partition is ruled out whose history has a match, whether in a commit of one change or of several")
+    void partitionsThatMayHaveChanges() {
+        SegmentRecord single = partition.putOne(Segments.finished(0, 9));
+        TestPartition grouped = newPartition();
+        SegmentRecord inGroup = grouped.put(Segments.started(0, 9), Segments.finished(10, 19)).get(1);
+        TestPartition unfinished = newPartition();
+        unfinished.put(Segments.started(0, 9));
+        List<PartitionKey> keys = List.of(unfinished.key(), newPartition().key(), partition.key(), grouped.key());
+        Set<SegmentState> finished = Set.of(SegmentState.COPY_SEGMENT_FINISHED);
+
+        assertThat(mayHaveChanges(keys, new ChangeSearch(Long.MIN_VALUE, Set.of(), null)))
+                .contains(unfinished.key(), partition.key(), grouped.key());
+        assertThat(mayHaveChanges(keys, new ChangeSearch(1, finished, null))).contains(partition.key(), grouped.key());
+        assertThat(mayHaveChanges(keys, new ChangeSearch(1, Set.of(), single.segmentId())))
+                .contains(partition.key());
+        assertThat(mayHaveChanges(keys, new ChangeSearch(1, finished, inGroup.segmentId())))
+                .contains(grouped.key());
+    }
+
+    private List<PartitionKey> mayHaveChanges(List<PartitionKey> keys, ChangeSearch search) {
+        Iterator<Boolean> answers = new PartitionScan(listing, () -> {}).mayHaveChanges(keys, search);
+        return keys.stream().filter(key -> answers.next()).toList();
+    }
+
     private static SegmentSum sum(List<SegmentRecord> rows, long newSinceMs) {
         long[] timestamps = rows.stream()
                 .mapToLong(SegmentRecord::maxTimestampMs)
