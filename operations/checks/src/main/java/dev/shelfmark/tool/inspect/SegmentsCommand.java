@@ -17,6 +17,7 @@ import dev.shelfmark.tool.support.listing.CatalogueReader;
 import dev.shelfmark.tool.support.listing.InspectCommand;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
@@ -236,8 +237,10 @@ public final class SegmentsCommand extends InspectCommand {
     }
 
     private static List<Epoch> epochs(Segment segment) {
-        return segment.leaderEpochs().stream()
-                .map(each -> new Epoch(each.epoch(), each.startOffset(), each.isEmpty() ? null : each.endOffset()))
-                .toList();
+        List<Epoch> epochs = new ArrayList<>();
+        for (Segment.LeaderEpoch each : segment.leaderEpochs()) {
+            epochs.add(new Epoch(each.epoch(), each.startOffset(), each.isEmpty() ? null : each.endOffset()));
+        }
+        return epochs;
     }
 }

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,7 +79,9 @@ public record Column<R>(String name, String title, Function<R, @Nullable Object>
 
     private static String text(@Nullable Object value) {
         if (value instanceof List<?> list) {
-            return list.stream().map(Column::text).collect(Collectors.joining(" "));
+            StringJoiner joined = new StringJoiner(" ");
+            list.forEach(element -> joined.add(text(element)));
+            return joined.toString();
         }
         return value instanceof Instant instant ? Formats.exact(instant) : Objects.toString(value, "");
     }

@@ -59,8 +59,18 @@ final class CsvRows<R> implements RowWriter<R> {
                 && FORMULA.matcher(text).lookingAt();
     }
 
+    private static boolean needsQuotes(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c == ',' || c == '"' || c == '\n' || c == '\r') {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private void append(String text) {
-        if (text.indexOf(',') >= 0 || text.indexOf('"') >= 0 || text.indexOf('\n') >= 0 || text.indexOf('\r') >= 0) {
+        if (needsQuotes(text)) {
             line.append('"').append(text.replace("\"", "\"\"")).append('"');
         } else {
             line.append(text);
