@@ -30,6 +30,17 @@ final class AuditMeasurement {
     private static final int ROWS_OF_FETCH = 5_000;
     private static final int OLD_RECORDS_FOUND = 7;
 
+    private static final int DUMPED_BYTES = 16 << 20;
+    private static final List<String> FORMATS = List.of("csv", "table", "json");
+    private static final String STATE_ROW = "command: state as csv";
+    private static final String UNTUNED_STATE_ROW = "command: state with Java's defaults, CPU s";
+
+    /** What is measured of a catalogue. */
+    enum Scope {
+        QUERIES,
+        EVERYTHING
+    }
+
     private final JdbcCatalogue database;
     private final Connection connection;
     private final Path directory;
@@ -45,7 +56,7 @@ final class AuditMeasurement {
         this.results = results;
     }
 
-    static void measure(AuditedCatalogue catalogue, int rounds, Path directory, Results results)
+    static void measure(AuditedCatalogue catalogue, int rounds, Scope scope, Path directory, Results results)
             throws IOException, SQLException {
         Path psql = PostgresPrograms.find().resolve("psql");
         if (!Files.isExecutable(psql)) {
@@ -60,26 +71,65 @@ final class AuditMeasurement {
                     Catalogue api = Catalogue.open(database.auditorSettings())) {
                 AuditMeasurement measurement = new AuditMeasurement(
                         database, connection, directory, psql, results.under(catalogue.toString()));
-                Bench.step("warm up the database's cache, the API and the command");
-                measurement.rowsOf(AuditQuestion.TOPICS.plain());
-                for (AuditQuestion question : selective) {
-                    requireSameRows(
-                            question.name(),
-                            measurement.rowsOf(question.plain()),
-                            question.api().applyAsLong(api));
-                }
-                measurement.shelfmark("state", 0);
-                for (int round = 0; round < rounds; round++) {
-                    measurement.measureRound(api, selective);
+                measurement.measureQueries(rounds);
+                if (scope == Scope.EVERYTHING) {
+                    measurement.warmUp(api, selective);
+                    for (int round = 0; round < rounds; round++) {
+                        measurement.measureQuestions(api, selective);
+                    }
+                    measurement.measureOtherCommands();
                 }
             }
         }
     }
 
-    private void measureRound(Catalogue api, List<AuditQuestion> selective) throws IOException {
+    /** Gives the rows of a catalogue their targets. For the growth of a query, it needs those of a tenth of the size too. */
+    static void judge(Results full, Results tenth) throws IOException {
         for (GuideQueries.Query query : GuideQueries.all()) {
-            compare("query: " + query.name(), () -> rowsOf(query.plain()), () -> rowsOf(query.sql()));
+            String name = "query: " + query.name();
+            String row = name + ", ms";
+            full.judge(row, Target.QUERY);
+            full.judge(name + ", beside a tenth of the size, ms", full.values(row), tenth.values(row), Target.LINEAR);
         }
+        List<Double> state = full.values(STATE_ROW + ", s");
+        for (String name : AuditQuestion.NARROW) {
+            List<Double> command = full.values("command: " + name + " as csv, s");
+            List<Double> api = full.values("API: " + name + ", ms").stream()
+                    .map(ms -> ms / 1e3)
+                    .toList();
+            full.judge("command: " + name + ", beside state, s", command, state, Target.SELECTIVE);
+            full.judge("API: " + name + ", beside the command state, s", api, state, Target.SELECTIVE);
+        }
+        FORMATS.forEach(format -> full.judge("command: all segments as " + format + ", CPU s", Target.LISTING));
+        List<Double> cpu = full.values(STATE_ROW + ", CPU s");
+        List<Double> untuned = full.values(UNTUNED_STATE_ROW);
+        full.judge("command: state, beside Java's defaults, CPU s", cpu, untuned, Target.SHORT_COMMAND);
+        full.judge("command: state, CPU s", cpu, List.of(), Target.SHORT_COMMAND_ALONE);
+    }
+
+    private void measureQueries(int rounds) throws IOException {
+        for (GuideQueries.Query query : GuideQueries.all()) {
+            // Otherwise, the side that goes first would fill the database's cache for the other.
+            rowsOf(query.plain());
+            rowsOf(query.sql());
+            for (int round = 0; round < rounds; round++) {
+                compare("query: " + query.name(), () -> rowsOf(query.plain()), () -> rowsOf(query.sql()));
+            }
+        }
+    }
+
+    private void warmUp(Catalogue api, List<AuditQuestion> selective) throws IOException {
+        Bench.step("warm up the API, and let the command make its class-data archive");
+        for (AuditQuestion question : selective) {
+            requireSameRows(
+                    question.name(), rowsOf(question.plain()), question.api().applyAsLong(api));
+        }
+        shelfmark("state", 0);
+    }
+
+    private void measureQuestions(Catalogue api, List<AuditQuestion> selective) throws IOException {
+        TimedRun untuned = shelfmark("state --output csv", "-Xshare:auto -XX:TieredStopAtLevel=4", 0);
+        results.shelfmark(UNTUNED_STATE_ROW, untuned.cpuSeconds());
         List<AuditQuestion> questions = new ArrayList<>(List.of(AuditQuestion.STATE, AuditQuestion.TOPICS));
         questions.addAll(selective);
         questions.add(AuditQuestion.ALL_SEGMENTS);
@@ -90,13 +140,22 @@ final class AuditMeasurement {
         compareApi(api, AuditQuestion.FEED);
         compareCommand(AuditQuestion.ALL_SEGMENTS, "table");
         compareCommand(AuditQuestion.ALL_SEGMENTS, "json");
+    }
 
+    /** These have no target, so they run only once. */
+    private void measureOtherCommands() throws IOException {
         // No statement gives these answers, so they stand beside the totals, which read the same rows.
         for (String command : List.of("explain orders", "check --quick", "check", "report --file report.html")) {
             add(command, psql(AuditQuestion.TOPICS.plain(), "csv"), shelfmark(command, 0));
         }
         String oldRecords = "topics --any-older-than 30d";
         add(oldRecords, psql(AuditQuestion.TOPICS.plain(), "csv"), shelfmark(oldRecords, OLD_RECORDS_FOUND));
+
+        // This comes last, because it adds a cluster whose segment has real objects.
+        FileTrees.delete(directory.resolve("bucket"));
+        TimedRun dump = shelfmark(new Verifying(database, directory, DUMPED_BYTES).dumpArguments(), 0);
+        results.shelfmark("command: dump of 16 MiB, s", dump.seconds());
+        results.shelfmark("command: dump of 16 MiB, CPU s", dump.cpuSeconds());
     }
 
     private void compareApi(Catalogue api, AuditQuestion question) {
@@ -140,10 +199,19 @@ final class AuditMeasurement {
     }
 
     private TimedRun shelfmark(String arguments, int exitCode) throws IOException {
+        return shelfmark(arguments, "", exitCode);
+    }
+
+    private TimedRun shelfmark(String arguments, String javaOptions, int exitCode) throws IOException {
         List<String> line = new ArrayList<>(List.of(ShelfmarkCommand.launcher().toString()));
         line.addAll(List.of(arguments.split(" ", -1)));
         line.addAll(List.of("--config", ShelfmarkCommand.CONFIG));
-        return TimedRun.of(line, Map.of(), exitCode, directory);
+        Map<String, String> environment = Map.of(
+                "SHELFMARK_JAVA_OPTS",
+                javaOptions,
+                "XDG_CACHE_HOME",
+                directory.toRealPath().toString());
+        return TimedRun.of(line, environment, exitCode, directory);
     }
 
     private TimedRun psql(String sql, String format) throws IOException {

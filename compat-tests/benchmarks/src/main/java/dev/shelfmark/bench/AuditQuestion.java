@@ -46,6 +46,15 @@ record AuditQuestion(String name, String command, ToLongFunction<Catalogue> api,
     static final AuditQuestion FEED = new AuditQuestion(
             "feed of one partition", "", AuditQuestion::follow, HISTORY + ORDERS_7 + " order by c.version");
 
+    /** The names of the questions about one segment or a rare state. */
+    static final List<String> NARROW = List.of(
+            "unfinished uploads",
+            "deleted segments",
+            "lookup by offset",
+            "lookup by time",
+            "history of one segment",
+            "history of a rare state");
+
     /** Returns the questions that select a few rows. */
     static List<AuditQuestion> selective(AuditedCatalogue.Wanted wanted) {
         Instant time = Instant.ofEpochMilli(wanted.timestampMs());

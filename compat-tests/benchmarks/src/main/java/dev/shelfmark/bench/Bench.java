@@ -1,5 +1,6 @@
 package dev.shelfmark.bench;
 
+import dev.shelfmark.bench.AuditMeasurement.Scope;
 import dev.shelfmark.bench.TopicFiller.Batching;
 import dev.shelfmark.compat.broker.Checkout;
 import dev.shelfmark.compat.broker.FileTrees;
@@ -106,8 +107,9 @@ public final class Bench implements Callable<Integer> {
     @Option(
             names = "--targets",
             description =
-                    "Measures everything that has a target instead: what --audit does, the import beside Kafka's replay,"
-                            + " and a restart without history.")
+                    "Measures everything that has a target instead, and says which targets are met: a restart without"
+                            + " history, the import beside Kafka's replay, and what --audit does, but only the guide's queries at a"
+                            + " tenth of --size.")
     private boolean targets;
 
     @Option(
@@ -180,11 +182,11 @@ public final class Bench implements Callable<Integer> {
         try {
             measureChosen(directory);
         } finally {
+            // What was measured before a failure is worth having too.
+            results.print(output, new PrintWriter(System.out, true, StandardCharsets.UTF_8));
+            System.err.print(audit || targets ? results.verdicts() : "");
             FileTrees.delete(directory);
         }
-        PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
-        results.print(output, out);
-        out.flush();
         return 0;
     }
 
@@ -269,23 +271,26 @@ public final class Bench implements Callable<Integer> {
     }
 
     private void measureAudits(Path directory) throws IOException, SQLException {
-        if (quick) {
-            AuditMeasurement.measure(AuditedCatalogue.of(Shape.WIDE, QUICK_SIZE), 1, directory, results);
-            return;
-        }
-        for (Shape each : shape == null ? List.of(Shape.WIDE, Shape.DEEP) : List.of(shape)) {
-            for (int segments : List.of(size / 10, size)) {
-                AuditMeasurement.measure(AuditedCatalogue.of(each, segments), rounds, directory, results);
-            }
+        int times = quick ? 1 : rounds;
+        List<Shape> usual = quick ? List.of(Shape.WIDE) : List.of(Shape.WIDE, Shape.DEEP);
+        for (Shape each : shape == null ? usual : List.of(shape)) {
+            AuditedCatalogue tenth = AuditedCatalogue.of(each, quick ? QUICK_SIZE : size / 10);
+            AuditedCatalogue full = AuditedCatalogue.of(each, quick ? 10 * QUICK_SIZE : size);
+            AuditMeasurement.measure(tenth, times, targets ? Scope.QUERIES : Scope.EVERYTHING, directory, results);
+            AuditMeasurement.measure(full, times, Scope.EVERYTHING, directory, results);
+            AuditMeasurement.judge(results.under(full.toString()), results.under(tenth.toString()));
         }
     }
 
     private void measureTargets(Path directory) throws IOException, SQLException {
-        measureAudits(directory);
-        Layout layout = Shape.STANDARD.layout(quick ? QUICK_SIZE : size);
         int times = quick ? 1 : rounds;
-        compare(layout, new Series(times, 0, 0, 0), directory, results.under(layout.liveSegments() + " live"));
         (quick ? new Restart(10, 5, 0) : new Restart(400, 20, 0)).measure(times, results);
+        Layout layout = Shape.STANDARD.layout(quick ? QUICK_SIZE : size);
+        Results live = results.under(layout.liveSegments() + " live");
+        compare(layout, new Series(times, 0, 0, 0), directory, live);
+        live.judge(ManagerMeasurement.IMPORT_ROW, Target.IMPORT);
+        live.judge(ManagerMeasurement.COMPARED_IMPORT_ROW, Target.COMPARED_IMPORT);
+        measureAudits(directory);
     }
 
     private void measureRestarts(Path directory) throws IOException {
@@ -332,6 +337,9 @@ public final class Bench implements Callable<Integer> {
                     step("measure Shelfmark, round " + round);
                     measureImport(database, kafka, directory, into);
                     measure(layout, series, directory, shelfmark(database, kafka, layout), into::shelfmark);
+                }
+                if (targets) {
+                    measureAssessment(kafka, directory, into);
                 }
             });
         }
@@ -403,6 +411,20 @@ public final class Bench implements Callable<Integer> {
         IntStream heaps = collection.results().mapToInt(found -> Integer.parseInt(found.group(1)));
         into.shelfmark("heap of the import, MiB", heaps.max().orElse(0));
         database.server().dropDatabase(empty);
+    }
+
+    /** The topic's events belong to no real topic, so the command may find an obstacle, and exit with 1. */
+    private static void measureAssessment(TestCluster kafka, Path directory, Results into) {
+        ShelfmarkCommand command = ShelfmarkCommand.in(directory, Map.of(), kafka.bootstrapServers());
+        long begin = System.nanoTime();
+        ShelfmarkCommand.Result result =
+                command.asInProduction("").start("assess").await(LIMIT);
+        if (result.exit() <= 1) {
+            into.shelfmark("assess, s", (System.nanoTime() - begin) / 1e9);
+        } else {
+            // It has no target, so it must not cost the rest of the run.
+            step("assess is not timed, because it failed:\n" + result.output());
+        }
     }
 
     /** Lets the plugin use an imported catalogue without a cutover, which would lock Kafka's own manager out. */

@@ -21,6 +21,7 @@ import java.util.function.ObjDoubleConsumer;
 record Restart(int partitions, int read, int deletedSegments) {
 
     private static final int MOST_PARTITIONS_IN_A_GIB = 1_000;
+    private static final String TIERED_ROW = "a tiered record of each partition, s";
     private static final String TASK_INTERVAL = "remote.log.manager.task.interval.ms";
     private static final Map<String, String> KAFKAS_DEFAULT = Map.of(
             "rlmm.config.remote.log.metadata.topic.replication.factor", "1",
@@ -46,6 +47,9 @@ record Restart(int partitions, int read, int deletedSegments) {
             for (int round = 0; round < rounds; round++) {
                 restart(topic, KAFKAS_DEFAULT, into::kafka);
                 restart(topic, shelfmark, into::shelfmark);
+            }
+            if (deletedSegments == 0 && read < partitions) {
+                into.judge(TIERED_ROW, Target.RESTART);
             }
         }
     }
@@ -85,7 +89,7 @@ record Restart(int partitions, int read, int deletedSegments) {
             long begin = System.nanoTime();
             BrokerWatch.during(broker, () -> {
                 into.accept("a local record, s", local.secondsSince(begin));
-                into.accept("a tiered record of each partition, s", tiered.secondsSince(begin));
+                into.accept(TIERED_ROW, tiered.secondsSince(begin));
             });
         }
     }

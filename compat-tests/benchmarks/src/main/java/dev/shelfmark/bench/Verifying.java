@@ -96,6 +96,13 @@ final class Verifying {
         requireAllIntact(cluster, command.withJavaOptions(javaOptions).ask(arguments));
     }
 
+    /** Registers a cluster with one segment, and returns the arguments with which {@code dump} prints its records. */
+    String dumpArguments() throws IOException {
+        return "dump --topic verified --encoding base64 --bootstrap-server none --cluster="
+                + register(1).id() + " --broker-config="
+                + brokerFile(fromFiles()).getFileName();
+    }
+
     private Map<String, String> fromFiles() {
         return Map.of(BucketPlugin.DIRECTORY, bucket.toString());
     }
@@ -182,13 +189,17 @@ final class Verifying {
     }
 
     private List<String> arguments(Cluster cluster, Map<String, String> plugin) throws IOException {
+        Path file = brokerFile(plugin);
+        return List.of(
+                "check", "--read-data", "--readers=" + READERS, "--cluster=" + cluster.id(), "--broker-config=" + file);
+    }
+
+    private Path brokerFile(Map<String, String> plugin) throws IOException {
         List<String> broker = new ArrayList<>();
         broker.add("remote.log.storage.manager.class.name=" + BucketPlugin.class.getName());
         broker.add("remote.log.storage.manager.class.path=" + Checkout.classPathOf(BucketPlugin.class));
         plugin.forEach((key, value) -> broker.add("rsm.config." + key + "=" + value));
-        Path file = Files.write(command.directory().resolve("server.properties"), broker);
-        return List.of(
-                "check", "--read-data", "--readers=" + READERS, "--cluster=" + cluster.id(), "--broker-config=" + file);
+        return Files.write(command.directory().resolve("server.properties"), broker);
     }
 
     private static void requireAllIntact(Cluster cluster, ShelfmarkCommand.Result result) {

@@ -20,6 +20,8 @@ import picocli.CommandLine;
 @Tag("long-commands")
 final class BenchTest {
 
+    private final Bench bench = new Bench();
+
     @BeforeAll
     static void skip() {
         SkippedBackEnds.abortIfNamed("postgres");
@@ -48,7 +50,12 @@ final class BenchTest {
                         "command: state as csv, CPU s",
                         "import, beside Kafka's replay",
                         "import and comparison, beside Kafka's replay",
-                        "0 deleted: a tiered record");
+                        "0 deleted: a tiered record",
+                        "command: dump",
+                        "live: assess");
+        assertThat(bench.results().verdicts().lines().filter(line -> !line.startsWith(" ")))
+                .hasSize(Target.values().length)
+                .allMatch(line -> line.matches(".*: (met|MISSED) in \\d+ of \\d+"));
     }
 
     @Test
@@ -75,8 +82,7 @@ final class BenchTest {
         }
     }
 
-    private static List<String> rowsOf(String... arguments) {
-        Bench bench = new Bench();
+    private List<String> rowsOf(String... arguments) {
         assertThat(bench.run(arguments)).isZero();
 
         StringWriter csv = new StringWriter();

@@ -1,9 +1,9 @@
 package dev.shelfmark.jdbc.listing;
 
-import dev.shelfmark.store.admin.ChangeSearch;
-import java.util.Objects;
 import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.admin.ChangeSearch;
 import dev.shelfmark.store.admin.SegmentCriteria;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jdbi.v3.core.statement.Query;

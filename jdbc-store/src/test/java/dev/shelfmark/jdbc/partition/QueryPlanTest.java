@@ -1,6 +1,5 @@
 package dev.shelfmark.jdbc.partition;
 
-import dev.shelfmark.jdbc.listing.HistorySieve;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.jdbc.JdbcStoreProvider;
@@ -10,6 +9,7 @@ import dev.shelfmark.jdbc.connection.PostgresDataSource;
 import dev.shelfmark.jdbc.fixture.TestDatabase;
 import dev.shelfmark.jdbc.fixture.TestServer;
 import dev.shelfmark.jdbc.listing.ExcerptQuery;
+import dev.shelfmark.jdbc.listing.HistorySieve;
 import dev.shelfmark.jdbc.listing.JdbcListing;
 import dev.shelfmark.jdbc.listing.SearchQuery;
 import dev.shelfmark.jdbc.listing.TotalsQuery;

@@ -381,7 +381,8 @@ public abstract class ListingContract extends StoreContract {
     void partitionsThatMayHaveChanges() {
         SegmentRecord single = partition.putOne(Segments.finished(0, 9));
         TestPartition grouped = newPartition();
-        SegmentRecord inGroup = grouped.put(Segments.started(0, 9), Segments.finished(10, 19)).get(1);
+        SegmentRecord inGroup =
+                grouped.put(Segments.started(0, 9), Segments.finished(10, 19)).get(1);
         TestPartition unfinished = newPartition();
         unfinished.put(Segments.started(0, 9));
         List<PartitionKey> keys = List.of(unfinished.key(), newPartition().key(), partition.key(), grouped.key());
