@@ -12,8 +12,10 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The file of {@code --file}, and the files that {@code backup-settings} writes beside it. */
 final class BackupFiles {
@@ -21,10 +23,30 @@ final class BackupFiles {
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     private final ResultFile result;
+    private final List<Long> timesAtTheStart;
 
     /** Fails if the file cannot be written. */
     BackupFiles(Path file) {
         result = new ResultFile("--file", file);
+        timesAtTheStart = modificationTimes();
+    }
+
+    /**
+     * Fails if another run has written meanwhile, because this run has not compared its backup with that one. We take no
+     * lock, since a mounted bucket may offer none, and a run that hangs would keep out all later ones.
+     */
+    void requireUnchanged() {
+        if (!modificationTimes().equals(timesAtTheStart)) {
+            throw CommandException.refused("nothing was saved, because another run has meanwhile changed "
+                    + result.file() + " or a file beside it. Run the command again, and start only one at a time");
+        }
+    }
+
+    /** A missing file has the time 0. */
+    private List<Long> modificationTimes() {
+        return Stream.of(result.file(), incomplete(), refused())
+                .map(file -> file.toFile().lastModified())
+                .toList();
     }
 
     /** Fails if the saved backup is that of another cluster. */

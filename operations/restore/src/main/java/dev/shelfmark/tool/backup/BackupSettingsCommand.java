@@ -116,6 +116,7 @@ public final class BackupSettingsCommand implements Runnable {
                             before, backup, saveRecords, hasAllGroups, new SurvivingLogs(kafka, cluster)));
             shortfalls.losses().addAll(comparison.losses());
             shortfalls.all().forEach(err()::warning);
+            files.requireUnchanged();
             if (shortfalls.allowReplacing()
                     || (acceptLoss && shortfalls.outages().isEmpty())) {
                 if (!shortfalls.losses().isEmpty()) {

@@ -140,6 +140,46 @@ final class BackupSettingsCommandTest {
         backUp("--accept-loss").exits(0);
     }
 
+    /** Lets another run's file appear while the next run is reading the cluster. */
+    private void appearsMeanwhile(Path target) throws IOException {
+        Path held = Files.move(target, target.resolveSibling("held"));
+        broker.onRequest = request -> {
+            if (request == ApiKeys.DESCRIBE_ACLS) {
+                assertThat(held.toFile().renameTo(target.toFile())).isTrue();
+            }
+        };
+    }
+
+    @Test
+    void anIncompleteFirstBackupDoesNotReplaceTheWholeOneOfAnOverlappingRun() throws IOException {
+        backUp().exits(0);
+        byte[] whole = Files.readAllBytes(file);
+        appearsMeanwhile(file);
+        loseGroups();
+
+        Result result = backUp().exits(1);
+
+        assertThat(file).hasBinaryContent(whole);
+        assertThat(result.err()).contains("another run");
+        broker.onRequest = request -> {};
+        broker.leaders.put(GROUPS, List.of(1, 1));
+        backUp().exits(0);
+    }
+
+    @Test
+    void aSlowRunDoesNotEndTheRefusalOfAnOverlappingOne() throws IOException {
+        backUp().exits(0);
+        shell.brokers.logRanges.put(ORDERS, new LogRange(0, 0, 0));
+        isKeptOut();
+        Path refused = Path.of(file + ".refused");
+        appearsMeanwhile(refused);
+        shell.brokers.logRanges.put(ORDERS, new LogRange(150, 0, 200));
+
+        assertThat(backUp().exits(1).err()).contains("another run");
+
+        assertThat(refused).exists();
+    }
+
     @Test
     void aLossIsRefusedUntilItIsAcceptedAlthoughTheLogHasGrownAgain() throws IOException {
         backUp().exits(0);
