@@ -155,11 +155,14 @@ public final class InitCommand extends ToolCommand {
                 && target().clusters().find(id).isPresent();
         if (!known) {
             requireNew(cluster);
-            cluster.unread().ifPresent(UnreadRecords::moveGroups);
         }
         roles.createIfAsked(administration, out()::println);
         administration.migrate().forEach(step -> out().println("done: " + step));
         out().println("the schema is at version " + administration.schema().current());
+        // The groups move as late as possible, because after a failure the operator may import the records after all.
+        if (!known) {
+            cluster.unread().ifPresent(UnreadRecords::moveGroups);
+        }
 
         // A broker that has tiered data refuses a cluster marked REGISTERED_AS_NEW. If the operator has accepted the
         // loss of that data, we therefore mark the cluster ORDINARY.

@@ -353,6 +353,19 @@ class InitCommandTest {
     }
 
     @Test
+    void noGroupIsMovedIfTheRolesCannotBeCreated(@TempDir Path directory) {
+        TopicPartition orders = tierUnreadRecords();
+        shell.brokers.settings.put(1, PLUGIN);
+
+        assertThat(giveUp(" --create-roles " + directory.resolve("passwords"))
+                        .exits(3)
+                        .err())
+                .contains("no roles to create");
+
+        assertThat(shell.brokers.groups.offset("billing", orders)).isEqualTo(100);
+    }
+
+    @Test
     void refusesWhileTheDirectoryHoldsSegmentsAtAnyDepth(@TempDir Path directory) throws IOException {
         Path partition = Files.createDirectories(directory.resolve("deeper/orders-MWJ6FHTfRYy67jzwZdeqSQ/7"));
         Files.writeString(partition.resolve("00000000000000000000-tqimKeZwStOEOwRzT3L5oQ.log"), "12345");
