@@ -120,7 +120,16 @@ final class AwsLoginsIT {
         environment.put("AWS_REGION", "eu-west-1");
         environment.put("AWS_ENDPOINT_URL", aws.url());
         environment.put("AWS_EC2_METADATA_SERVICE_ENDPOINT", aws.url());
-        append("dynamodb.properties", "store=dynamodb\ndynamodb.region=eu-west-1\ndynamodb.table=shelfmark\n");
+        // On a busy machine, a new JVM needs longer for its first request than the defaults allow.
+        environment.put("AWS_METADATA_SERVICE_TIMEOUT", "60");
+        append("dynamodb.properties", """
+                store=dynamodb
+                dynamodb.region=eu-west-1
+                dynamodb.table=shelfmark
+                dynamodb.connect.timeout.ms=60000
+                dynamodb.request.timeout.ms=60000
+                dynamodb.call.timeout.ms=60000
+                """);
         append("web-token", SECRET);
         append(
                 "process.json",
@@ -279,7 +288,8 @@ final class AwsLoginsIT {
     private static String onPostgres(Path directory) throws IOException {
         Files.writeString(
                 directory.resolve("jdbc.properties"),
-                "store=jdbc\njdbc.user=owner\njdbc.password=owner\njdbc.url=" + POSTGRES.url("kafka"));
+                "store=jdbc\njdbc.user=owner\njdbc.password=owner\njdbc.login.timeout.ms=60000\njdbc.url="
+                        + POSTGRES.url("kafka"));
         return " --config jdbc.properties";
     }
 

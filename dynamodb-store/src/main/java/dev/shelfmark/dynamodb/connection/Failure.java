@@ -11,11 +11,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLHandshakeException;
 import org.apache.hc.client5.http.ConnectTimeoutException;
 import org.apache.hc.core5.http.ConnectionRequestTimeoutException;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.AbortedException;
+import software.amazon.awssdk.core.exception.ApiCallAttemptTimeoutException;
+import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 import software.amazon.awssdk.core.exception.SdkInterruptedException;
 import software.amazon.awssdk.core.exception.SdkServiceException;
 import software.amazon.awssdk.core.retry.ClockSkew;
@@ -218,7 +221,13 @@ record Failure(Kind kind, String code) {
             String code = refused instanceof AwsServiceException aws ? code(aws) : NO_CREDENTIALS;
             return new Failure(later ? Kind.NOT_SENT : Kind.DENIED, code);
         }
-        boolean unreachable = Causes.first(credentials, IOException.class) != null;
+        // The SDK reports a timeout as an aborted request if it was already reading the answer.
+        boolean unreachable = Stream.of(
+                        IOException.class,
+                        ApiCallTimeoutException.class,
+                        ApiCallAttemptTimeoutException.class,
+                        AbortedException.class)
+                .anyMatch(type -> Causes.first(credentials, type) != null);
         return new Failure(unreachable ? Kind.NOT_SENT : Kind.DENIED, NO_CREDENTIALS);
     }
 
