@@ -38,6 +38,8 @@ final class AuditMeasurement {
     /** What is measured of a catalogue. */
     enum Scope {
         QUERIES,
+        /** Everything, but what has no target only in the first round. */
+        TARGETS,
         EVERYTHING
     }
 
@@ -72,10 +74,13 @@ final class AuditMeasurement {
                 AuditMeasurement measurement = new AuditMeasurement(
                         database, connection, directory, psql, results.under(catalogue.toString()));
                 measurement.measureQueries(rounds);
-                if (scope == Scope.EVERYTHING) {
+                if (scope != Scope.QUERIES) {
                     measurement.warmUp(api, selective);
                     for (int round = 0; round < rounds; round++) {
-                        measurement.measureQuestions(api, selective);
+                        measurement.measureTargets(api, selective);
+                        if (round == 0 || scope == Scope.EVERYTHING) {
+                            measurement.measureOtherQuestions(api, selective);
+                        }
                     }
                     measurement.measureOtherCommands();
                 }
@@ -127,19 +132,31 @@ final class AuditMeasurement {
         shelfmark("state", 0);
     }
 
-    private void measureQuestions(Catalogue api, List<AuditQuestion> selective) throws IOException {
+    private void measureTargets(Catalogue api, List<AuditQuestion> selective) throws IOException {
         TimedRun untuned = shelfmark("state --output csv", "-Xshare:auto -XX:TieredStopAtLevel=4", 0);
         results.shelfmark(UNTUNED_STATE_ROW, untuned.cpuSeconds());
-        List<AuditQuestion> questions = new ArrayList<>(List.of(AuditQuestion.STATE, AuditQuestion.TOPICS));
-        questions.addAll(selective);
-        questions.add(AuditQuestion.ALL_SEGMENTS);
+        compareCommand(AuditQuestion.STATE, "csv");
+        for (AuditQuestion question : selective) {
+            if (AuditQuestion.NARROW.contains(question.name())) {
+                compareApi(api, question);
+                compareCommand(question, "csv");
+            }
+        }
+        for (String format : FORMATS) {
+            compareCommand(AuditQuestion.ALL_SEGMENTS, format);
+        }
+    }
+
+    private void measureOtherQuestions(Catalogue api, List<AuditQuestion> selective) throws IOException {
+        List<AuditQuestion> questions = new ArrayList<>(selective);
+        questions.removeIf(question -> AuditQuestion.NARROW.contains(question.name()));
+        questions.add(AuditQuestion.TOPICS);
         for (AuditQuestion question : questions) {
             compareApi(api, question);
             compareCommand(question, "csv");
         }
-        compareApi(api, AuditQuestion.FEED);
-        compareCommand(AuditQuestion.ALL_SEGMENTS, "table");
-        compareCommand(AuditQuestion.ALL_SEGMENTS, "json");
+        List.of(AuditQuestion.STATE, AuditQuestion.FEED, AuditQuestion.ALL_SEGMENTS)
+                .forEach(question -> compareApi(api, question));
     }
 
     /** These have no target, so they run only once. */

@@ -277,7 +277,7 @@ public final class Bench implements Callable<Integer> {
             AuditedCatalogue tenth = AuditedCatalogue.of(each, quick ? QUICK_SIZE : size / 10);
             AuditedCatalogue full = AuditedCatalogue.of(each, quick ? 10 * QUICK_SIZE : size);
             AuditMeasurement.measure(tenth, times, targets ? Scope.QUERIES : Scope.EVERYTHING, directory, results);
-            AuditMeasurement.measure(full, times, Scope.EVERYTHING, directory, results);
+            AuditMeasurement.measure(full, times, targets ? Scope.TARGETS : Scope.EVERYTHING, directory, results);
             AuditMeasurement.judge(results.under(full.toString()), results.under(tenth.toString()));
         }
     }
@@ -336,7 +336,9 @@ public final class Bench implements Callable<Integer> {
                     measure(layout, series, directory, kafkasDefault(kafka), into::kafka);
                     step("measure Shelfmark, round " + round);
                     measureImport(database, kafka, directory, into);
-                    measure(layout, series, directory, shelfmark(database, kafka, layout), into::shelfmark);
+                    if (!targets) {
+                        measure(layout, series, directory, shelfmark(database, kafka, layout), into::shelfmark);
+                    }
                 }
                 if (targets) {
                     measureAssessment(kafka, directory, into);
