@@ -218,8 +218,8 @@ public final class LateReplicas {
         return cases.isEmpty()
                 ? Optional.empty()
                 : Optional.of("replicas lack their earlier leader epochs, because their join from the remote tier has"
-                        + " stalled. Follow the guide at once: cancel unfinished reassignments to this broker, elect"
-                        + " whole leaders, and then check whether consumer groups have skipped records. " + cases
+                        + " stalled. Run 'shelfmark replicas --cure' at once, which shows how it would elect whole"
+                        + " leaders, and then check whether consumer groups have skipped records. " + cases
                         + " Until you have replaced those replicas, restart a broker only when the guide says so, and"
                         + " leave the plugin and its protection of retention in place, or a late leader deletes tiered"
                         + " records" + GUIDE);

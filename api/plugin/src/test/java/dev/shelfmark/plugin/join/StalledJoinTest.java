@@ -567,7 +567,7 @@ class StalledJoinTest {
             assertWaits();
             assertThat(broker.warning(LEADER_EPOCHS))
                     .containsSubsequence(
-                            "at once",
+                            "'shelfmark replicas --cure' at once",
                             "elect whole leaders",
                             "consumer groups",
                             "late leader of 1 partition (joined-7)",
