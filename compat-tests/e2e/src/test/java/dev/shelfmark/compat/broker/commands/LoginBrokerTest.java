@@ -148,7 +148,20 @@ class LoginBrokerTest {
                             "may not describe every topic");
             grant(cluster, "__remote_log_metadata", AclOperation.DESCRIBE_CONFIGS);
             grant(cluster, "__remote_log_metadata", AclOperation.READ);
-            assertPrinted(tool.run("migrate", "--import-only", "--command-config", login), 0, "1 partition matches");
+            assertThat(tool.run("migrate", "--import-only", "--command-config", login)
+                            .exits(1)
+                            .output())
+                    .contains("ACLs may be hiding topics", "add --accept-unknown-topics secured");
+            assertPrinted(
+                    tool.run(
+                            "migrate",
+                            "--import-only",
+                            "--command-config",
+                            login,
+                            "--accept-unknown-topics",
+                            "secured"),
+                    0,
+                    "1 partition matches");
 
             assertThat(mayCreateMetadataTopic(cluster, login)).isFalse();
             grant(cluster, "__remote_log_metadata", AclOperation.CREATE);
