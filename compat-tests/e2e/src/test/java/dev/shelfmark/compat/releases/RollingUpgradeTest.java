@@ -110,7 +110,7 @@ class RollingUpgradeTest {
         shelfmark("upgrade-schema").exits(0);
         restart(1, old, catalogue);
         awaitUploads();
-        PreviousRelease.upgradeSchema(catalogue.ownerSettings(), scratch);
+        goBack(catalogue);
         awaitUploads();
         restart(1, THIS_BUILD, catalogue);
         awaitOldBrokers(administration, 0);
@@ -157,8 +157,8 @@ class RollingUpgradeTest {
         JdbcCatalogue catalogue = closeLater(JdbcCatalogue.start());
         catalogue.createDatabase("previous");
         PreviousRelease.upgradeSchema(catalogue.ownerSettings("previous"), scratch);
-        // This view is the only addition.
-        catalogue.server().execute(JdbcCatalogue.DATABASE, "drop view shelfmark_audit.clusters");
+        // Only the views differ.
+        goBack(catalogue);
 
         assertThat(dump(catalogue, JdbcCatalogue.DATABASE, "--schema-only"))
                 .contains("CREATE TABLE shelfmark.segment (", "GRANT SELECT ON TABLE shelfmark.cluster TO broker;")
@@ -176,11 +176,20 @@ class RollingUpgradeTest {
         startLoad();
         awaitUploads();
 
-        PreviousRelease.upgradeSchema(catalogue.ownerSettings(), scratch);
+        goBack(catalogue);
         catalogue.migrate(catalogue.ownerSettings());
 
         awaitUploads();
         stopLoad();
+    }
+
+    /** Returns to the previous release's views as the changelog says. */
+    private void goBack(CatalogueServer catalogue) throws IOException {
+        if (catalogue instanceof JdbcCatalogue jdbc) {
+            jdbc.server()
+                    .execute(JdbcCatalogue.DATABASE, "set role owner; drop function shelfmark.allow_outdated cascade");
+        }
+        PreviousRelease.upgradeSchema(catalogue.ownerSettings(), scratch);
     }
 
     private List<String> dump(JdbcCatalogue catalogue, String database, String... options) throws IOException {
