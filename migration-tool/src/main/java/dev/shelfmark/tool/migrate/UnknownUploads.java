@@ -24,8 +24,9 @@ import org.apache.kafka.common.Uuid;
  * Finds topics that keep uploading although these brokers do not know them. They may belong to a second cluster that
  * keeps its metadata in this cluster's topic, and whose manager the cutover marker would stop.
  *
- * <p>A deleted topic is just as unknown, but Kafka begins to delete all of its segments at once, and misses at most the
- * one upload that was under way in each partition.
+ * <p>A deleted topic is just as unknown, but Kafka normally begins to delete all of its segments at once, and misses at
+ * most the one upload that was under way in each partition. If Kafka has left more behind, the topic looks like a second
+ * cluster's until its last upload is an hour old.
  */
 final class UnknownUploads {
 
@@ -69,7 +70,8 @@ final class UnknownUploads {
                                 + " these brokers. Migrate only when that cluster no longer uses their topic.",
                         "ACLs may be hiding topics of this cluster. In that case, use a login that may describe them. "
                                 + Acls.ADVICE + ".",
-                        "If you are sure that no other cluster uses the metadata topic, and that these topics have no late replicas, add "
+                        "If you have just deleted these topics, or are sure that no other cluster uses the metadata topic and"
+                                + " that they have no late replicas, add "
                                 + MigrationOptions.ACCEPT_UNKNOWN + " "
                                 + Shell.quote(String.join(",", all))));
     }

@@ -30,6 +30,7 @@ import org.apache.kafka.common.TopicPartition;
  */
 record Migration(CatalogueServer database, Map<String, String> withPlugin, Path directory) {
     private static final String ACCEPT = " --accept-missing-offsets " + Long.MAX_VALUE;
+    private static final Pattern UNKNOWN_TOPICS = Pattern.compile("add( --accept-unknown-topics [\\w,.-]+)");
     private static final Pattern MISSING = Pattern.compile("offsets (\\d+) to (\\d+) of (\\S+)-(\\d+) are ");
     private static final Pattern RETIRE = Pattern.compile("'shelfmark (repair --yes --topic (\\S+) [^']+)'");
     private static final int AGE_DAYS = 100;
@@ -126,14 +127,24 @@ record Migration(CatalogueServer database, Map<String, String> withPlugin, Path 
         succeed(side, clean + " --yes");
     }
 
-    /** Repeats a command until it succeeds, because a partition may lack its leader for a while after a restart. */
+    /**
+     * Repeats a command until it succeeds, because a partition may lack its leader for a while after a restart. If Kafka
+     * has left a deleted topic's segments behind, the next try has the option that the command has advised.
+     */
     private String succeed(Side side, String command) {
         String line = command + " --config " + directory.resolve(ShelfmarkCommand.CONFIG) + " --bootstrap-server "
                 + side.cluster().bootstrapServers();
         StringBuilder outputs = new StringBuilder();
         boolean succeeded = Patience.until(Patience.LIMIT, Duration.ofSeconds(5), () -> {
-            ShelfmarkCommand.Result result = ShelfmarkCommand.inProcess(Clock.systemUTC(), line.split(" ", -1));
-            side.note("$ shelfmark " + command + "\n" + result.output());
+            String advised = UNKNOWN_TOPICS
+                    .matcher(outputs)
+                    .results()
+                    .reduce((earlier, later) -> later)
+                    .map(advice -> advice.group(1))
+                    .orElse("");
+            ShelfmarkCommand.Result result =
+                    ShelfmarkCommand.inProcess(Clock.systemUTC(), (line + advised).split(" ", -1));
+            side.note("$ shelfmark " + command + advised + "\n" + result.output());
             outputs.append(result.output());
             return result.exit() == 0;
         });
