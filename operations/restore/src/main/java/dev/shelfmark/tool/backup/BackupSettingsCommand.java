@@ -87,7 +87,7 @@ public final class BackupSettingsCommand implements Runnable {
 
     @Override
     public void run() {
-        BackupFiles files = new BackupFiles(file);
+        BackupFiles files = new BackupFiles(file, err());
         KafkaConnection connection = brokers.required();
         try (KafkaClients kafka = new KafkaClients(connection, err());
                 Brokers cluster = ToolContext.of(spec).brokers().connect(connection)) {
@@ -109,26 +109,32 @@ public final class BackupSettingsCommand implements Runnable {
                     groups.consumers(),
                     groups.shares(),
                     groups.shareSettings(),
-                    List.copyOf(shortfalls.tolerated()));
+                    shortfalls.afterAccepting());
             Comparison comparison = Comparison.of(
                     earlier,
                     before -> Succession.losses(
                             before, backup, saveRecords, hasAllGroups, new SurvivingLogs(kafka, cluster)));
             shortfalls.losses().addAll(comparison.losses());
             shortfalls.all().forEach(err()::warning);
-            files.requireUnchanged();
-            if (shortfalls.allowReplacing()
-                    || (acceptLoss && shortfalls.outages().isEmpty())) {
-                if (!shortfalls.losses().isEmpty()) {
-                    keepCopies(files, earlier, comparison);
-                }
-                files.replace(backup);
-                print("saved cluster " + clusterId + " in " + file + backup.counts());
-            } else {
+            files.change(() -> save(files, earlier, backup, comparison, shortfalls));
+        }
+    }
+
+    private void save(
+            BackupFiles files,
+            EarlierRuns earlier,
+            SettingsBackup backup,
+            Comparison comparison,
+            Shortfalls shortfalls) {
+        if (!shortfalls.allowReplacing()) {
+            if (!acceptLoss || !shortfalls.outages().isEmpty()) {
                 throw refusal(
                         saveIncomplete(files, earlier, backup.withOmissions(shortfalls.all()), comparison), shortfalls);
             }
+            keepCopies(files, earlier, comparison);
         }
+        files.replace(backup);
+        print("saved cluster " + backup.clusterId() + " in " + file + backup.counts());
     }
 
     private void keepCopies(BackupFiles files, EarlierRuns earlier, Comparison comparison) {
@@ -143,9 +149,7 @@ public final class BackupSettingsCommand implements Runnable {
     /** Saves a backup where it replaces no better one, and says where that is. */
     private String saveIncomplete(
             BackupFiles files, EarlierRuns earlier, SettingsBackup backup, Comparison comparison) {
-        if (earlier.refusal.isEmpty() && !comparison.fading().isEmpty()) {
-            files.remember(new EarlierRuns.Refusal(JsonFile.VERSION, backup.takenAtMs(), comparison.fading()));
-        }
+        earlier.refusalAfter(backup, comparison.fading()).ifPresent(files::remember);
         if (comparison.isIncompleteFileBetter()) {
             return "the backup is incomplete, and lacks even more than " + files.incomplete() + ", so it was not saved";
         }
@@ -160,8 +164,9 @@ public final class BackupSettingsCommand implements Runnable {
 
     private CommandException refusal(String outcome, Shortfalls shortfalls) {
         if (!shortfalls.outages().isEmpty()) {
-            return CommandException.refused(outcome + ". Run the command again when those partitions are back"
-                    + " (docs/guides/backup.md#when-a-run-fails)");
+            return CommandException.refused(
+                    outcome + ". Run the command again when those brokers or partitions are back"
+                            + " (docs/guides/backup.md#when-a-run-fails)");
         }
         // The safe way comes last, because that is the line that people read.
         return CommandException.refused(outcome)

@@ -16,6 +16,7 @@ import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
 
 /** Reads a small topic as a consumer with {@code isolation.level=read_committed} does. */
 public record CommittedRecords(KafkaClients kafka, String topic) {
@@ -71,7 +72,7 @@ public record CommittedRecords(KafkaClients kafka, String topic) {
             if (consumer.position(partition) == before) {
                 throw CommandException.kafka(
                         "the brokers returned no records of " + partition + " from offset " + before + "; try again",
-                        null);
+                        new TimeoutException());
             }
         }
     }

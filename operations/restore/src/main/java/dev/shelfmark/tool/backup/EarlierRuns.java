@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.backup;
 
+import dev.shelfmark.tool.restore.files.JsonFile;
 import dev.shelfmark.tool.restore.files.SettingsBackup;
 import dev.shelfmark.tool.restore.files.SettingsBackup.Log;
 import dev.shelfmark.tool.restore.files.SettingsBackup.SavedRecord;
@@ -7,6 +8,7 @@ import dev.shelfmark.tool.restore.files.SettingsBackup.Topic;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** What the earlier runs of {@code backup-settings} know about the cluster. A missing backup is {@link SettingsBackup#NONE}. */
@@ -16,8 +18,9 @@ final class EarlierRuns {
      * find these losses by itself.
      *
      * @param atMs when the run began that found them
+     * @param hasEmptiedLogs whether this run or a later one has found a log emptied
      */
-    record Refusal(int version, long atMs, List<String> losses) {}
+    record Refusal(int version, long atMs, List<String> losses, boolean hasEmptiedLogs) {}
 
     final SettingsBackup saved;
 
@@ -35,14 +38,33 @@ final class EarlierRuns {
         this.oldestFirst = List.of(Succession.byId(saved.topics()), Succession.byId(newer.topics()));
     }
 
-    /** Returns the offsets that a log has reached. After a loss, they may be those of another log with the same id. */
+    /**
+     * Returns the offsets that a log has reached. Those from before it was emptied would hide its new records. One emptied
+     * log casts doubt on all, because a disk holds many, and a busy one may already have grown past its saved end.
+     */
     Log log(String topicId, int partition) {
-        return refusal.isPresent()
+        return refusal.filter(Refusal::hasEmptiedLogs).isPresent()
                 ? Log.UNKNOWN
                 : versionsOf(topicId)
                         .map(topic -> Succession.logOf(topic, partition))
                         .reduce(Succession::continued)
                         .orElse(Log.UNKNOWN);
+    }
+
+    /** Returns what later runs must know of a refused backup; empty if it shows nothing new. */
+    Optional<Refusal> refusalAfter(SettingsBackup refused, List<String> fading) {
+        if (fading.isEmpty()) {
+            return Optional.empty();
+        }
+        Refusal first = refusal.orElse(new Refusal(JsonFile.VERSION, refused.takenAtMs(), fading, false));
+        boolean hasEmptiedLogs =
+                first.hasEmptiedLogs() || refused.topics().stream().anyMatch(this::hasEmptiedLog);
+        return Optional.of(new Refusal(JsonFile.VERSION, first.atMs(), first.losses(), hasEmptiedLogs));
+    }
+
+    private boolean hasEmptiedLog(Topic topic) {
+        return IntStream.range(0, topic.partitions().size())
+                .anyMatch(number -> Succession.wasEmptied(log(topic.id(), number), Succession.logOf(topic, number)));
     }
 
     /** Returns the newest saved records of a topic. */

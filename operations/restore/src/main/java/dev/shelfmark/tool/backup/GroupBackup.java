@@ -21,7 +21,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.Future;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -31,6 +30,7 @@ import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
@@ -57,6 +57,8 @@ final class GroupBackup {
     private final Set<TopicPartition> leaderless = new LinkedHashSet<>();
     private final Set<String> hidden = new TreeSet<>();
     private final Set<String> unsupported = new TreeSet<>();
+    private final Set<String> unanswered = new TreeSet<>();
+    private boolean isListPartial;
 
     /** The groups' part of a {@link SettingsBackup}. */
     record Groups(
@@ -86,7 +88,7 @@ final class GroupBackup {
     /** Looks at the groups' partitions before and after the listings, because a leader may come or go meanwhile. */
     private OffsetsTopic list() {
         leaderless.addAll(OffsetsTopic.describe(kafka).leaderless());
-        new KafkaGroups(kafka).all().forEach(group -> {
+        new KafkaGroups(kafka).all(this::tolerateSilentBroker).forEach(group -> {
             listed.add(group.groupId());
             if (group.type().equals(Optional.of(GroupType.SHARE))) {
                 listedShareGroups.add(group.groupId());
@@ -95,6 +97,13 @@ final class GroupBackup {
         OffsetsTopic after = OffsetsTopic.describe(kafka);
         leaderless.addAll(after.leaderless());
         return after;
+    }
+
+    private void tolerateSilentBroker(CommandException failure) {
+        if (!CommandException.isRetriable(failure)) {
+            throw failure;
+        }
+        isListPartial = true;
     }
 
     /** Returns the saved groups that were not listed, apart from those that are known to have no coordinator. */
@@ -108,7 +117,7 @@ final class GroupBackup {
 
     /** Asks for some groups' offsets, and returns the answer for each. */
     private interface Request {
-        Function<String, Future<List<Position>>> send(List<String> ids, @Nullable Integer timeoutMs);
+        Function<String, KafkaFuture<List<Position>>> send(List<String> ids, @Nullable Integer timeoutMs);
     }
 
     private Map<String, List<Position>> read(Set<String> ids, List<String> unlisted, Request request) {
@@ -117,30 +126,27 @@ final class GroupBackup {
             var answers = request.send(batch, null);
             batch.forEach(id -> await(id, answers.apply(id)).ifPresent(positions -> groups.put(id, positions)));
         }
-        try {
-            for (List<String> batch : Iterables.partition(unlisted, KafkaClients.PER_REQUEST)) {
-                var answers = request.send(batch, UNLISTED_TIMEOUT_MS);
-                batch.forEach(id -> await(id, answers.apply(id))
-                        .filter(positions -> !positions.isEmpty())
-                        .ifPresent(positions -> groups.put(id, positions)));
-            }
-        } catch (CommandException e) {
-            if (!CommandException.isRetriable(e)) {
-                throw e;
-            }
-            shortfalls
-                    .outages()
-                    .add("the backup lacks some of the groups " + Formats.some(unlisted)
-                            + ", because their coordinator does not answer");
+        for (List<String> batch : Iterables.partition(unlisted, KafkaClients.PER_REQUEST)) {
+            var answers = request.send(batch, UNLISTED_TIMEOUT_MS);
+            batch.forEach(id -> await(id, answers.apply(id))
+                    .filter(positions -> !positions.isEmpty())
+                    .ifPresent(positions -> groups.put(id, positions)));
         }
         return groups;
     }
 
-    private Optional<List<Position>> await(String id, Future<List<Position>> answer) {
+    private Optional<List<Position>> await(String id, KafkaFuture<List<Position>> answer) {
+        // Explaining a timeout takes seconds, and a coordinator that hangs may have thousands of groups.
+        if (!unanswered.isEmpty() && answer.isCompletedExceptionally()) {
+            unanswered.add(id);
+            return Optional.empty();
+        }
         try {
             return kafka.getUnless(GroupIdNotFoundException.class, "read the offsets of group " + id, answer);
         } catch (CommandException e) {
-            if (e.getCause() instanceof GroupAuthorizationException && !listed.contains(id)) {
+            if (CommandException.isRetriable(e)) {
+                unanswered.add(id);
+            } else if (e.getCause() instanceof GroupAuthorizationException) {
                 hidden.add(id);
             } else if (e.getCause() instanceof UnsupportedVersionException && listedShareGroups.contains(id)) {
                 unsupported.add(id);
@@ -151,7 +157,8 @@ final class GroupBackup {
         }
     }
 
-    private Function<String, Future<List<Position>>> askConsumerGroups(List<String> ids, @Nullable Integer timeoutMs) {
+    private Function<String, KafkaFuture<List<Position>>> askConsumerGroups(
+            List<String> ids, @Nullable Integer timeoutMs) {
         var answers = kafka.admin()
                 .listConsumerGroupOffsets(
                         Maps.toMap(ids, id -> new ListConsumerGroupOffsetsSpec()),
@@ -163,7 +170,8 @@ final class GroupBackup {
                                 partition, committed.offset(), committed.leaderEpoch(), committed.metadata())));
     }
 
-    private Function<String, Future<List<Position>>> askShareGroups(List<String> ids, @Nullable Integer timeoutMs) {
+    private Function<String, KafkaFuture<List<Position>>> askShareGroups(
+            List<String> ids, @Nullable Integer timeoutMs) {
         var answers = kafka.admin()
                 .listShareGroupOffsets(
                         Maps.toMap(ids, id -> new ListShareGroupOffsetsSpec()),
@@ -247,10 +255,19 @@ final class GroupBackup {
                     .add("the backup lacks any groups that are stored in " + Formats.some(leaderless)
                             + ", because there is no leader");
         }
+        if (isListPartial) {
+            shortfalls.outages().add("the backup may lack groups, because a broker does not list its groups");
+        }
+        if (!unanswered.isEmpty()) {
+            shortfalls
+                    .outages()
+                    .add("the backup lacks the groups " + Formats.some(unanswered)
+                            + ", because their coordinator does not answer");
+        }
         if (!hidden.isEmpty()) {
             shortfalls
-                    .losses()
-                    .add("this login may no longer describe the groups " + Formats.some(hidden) + ". " + Acls.ADVICE);
+                    .concealed()
+                    .add("this login may not describe the groups " + Formats.some(hidden) + ". " + Acls.ADVICE);
         }
         if (offsetsTopic.isHidden() && saved.equals(SettingsBackup.NONE)) {
             messages.warning("this login may not describe " + OffsetsTopic.NAME

@@ -114,13 +114,18 @@ final class Succession {
      * saved value too, or the next backup could not tell that the log has shrunk.
      */
     static Log continued(Log saved, Log now) {
-        if (hasShrunk(saved, now)) {
+        if (wasEmptied(saved, now)) {
             return now;
         }
         long start = Math.max(saved.start(), now.start());
         long end = now.hasEnd() || !saved.hasEnd() ? now.end() : Math.max(start, saved.end());
-        long tieredEnd = Math.max(saved.tieredEnd(), now.tieredEnd());
+        long tieredEnd = hasShrunk(saved, now) ? now.tieredEnd() : Math.max(saved.tieredEnd(), now.tieredEnd());
         return new Log(start, end, tieredEnd > start ? tieredEnd : -1);
+    }
+
+    /** A log that has only lost its newest records, as in a power failure, is still the one that was saved. */
+    static boolean wasEmptied(Log saved, Log now) {
+        return hasShrunk(saved, now) && (now.start() == 0 || now.end() < saved.start());
     }
 
     private static boolean hasShrunk(Log saved, Log now) {

@@ -130,7 +130,7 @@ record TopicBackup(KafkaClients kafka, Brokers cluster, EarlierRuns earlier, Sho
         }
         if (!hidden.isEmpty()) {
             shortfalls
-                    .losses()
+                    .concealed()
                     .add("this login may no longer describe the topics " + Formats.some(hidden) + ". " + Acls.ADVICE);
         }
     }
@@ -189,12 +189,25 @@ record TopicBackup(KafkaClients kafka, Brokers cluster, EarlierRuns earlier, Sho
         if (topic.partitions().stream()
                 .anyMatch(partition ->
                         partition.leader() == null || partition.leader().isEmpty())) {
-            shortfalls
-                    .outages()
-                    .add("the backup lacks the current records of " + topic.name()
-                            + ", because a partition has no leader");
-            return earlier.records(topic.topicId().toString());
+            return earlierRecords(topic, "a partition has no leader");
         }
+        try {
+            return currentRecords(topic, logs, transactions);
+        } catch (CommandException e) {
+            if (!CommandException.isRetriable(e)) {
+                throw e;
+            }
+            return earlierRecords(topic, "a leader does not serve them");
+        }
+    }
+
+    private List<SettingsBackup.SavedRecord> earlierRecords(TopicDescription topic, String why) {
+        shortfalls.outages().add("the backup lacks the current records of " + topic.name() + ", because " + why);
+        return earlier.records(topic.topicId().toString());
+    }
+
+    private List<SettingsBackup.SavedRecord> currentRecords(
+            TopicDescription topic, Map<TopicPartition, Log> logs, Deadline transactions) {
         // Only the transactions that began before these ends count, or a busy topic would never be complete.
         Map<TopicPartition, Long> ends = KafkaClients.partitions(topic).stream()
                 .collect(Collectors.toMap(
@@ -205,7 +218,7 @@ record TopicBackup(KafkaClients kafka, Brokers cluster, EarlierRuns earlier, Sho
             String lack = "the backup lacks the records of " + partition + " from offset " + stableEnd
                     + " on, because an open transaction hides them. Give --wait a longer time, or run"
                     + " 'kafka-transactions.sh find-hanging'";
-            (hasSavedRecords(topic.name()) ? shortfalls.losses() : shortfalls.tolerated()).add(lack);
+            (hasSavedRecords(topic.name()) ? shortfalls.concealed() : shortfalls.tolerated()).add(lack);
         });
         CompactedRecords records = new CompactedRecords(topic.name());
         committed.forEach(KafkaClients.partitions(topic), records::add);

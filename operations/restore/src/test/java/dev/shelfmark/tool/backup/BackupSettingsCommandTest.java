@@ -12,8 +12,11 @@ import dev.shelfmark.tool.support.kafka.BrokerStandIn;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.OffsetKind;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.List;
@@ -23,6 +26,9 @@ import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.ListGroupsResponseData;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AutoClose;
@@ -114,6 +120,135 @@ final class BackupSettingsCommandTest {
         backUp("--save-records=orders").exits(1);
 
         assertThat(file).content().contains("the backup lacks the current records of orders");
+    }
+
+    @Test
+    void aFirstBackupIsWrittenAlthoughABrokerDoesNotListItsGroups() {
+        broker.support(ApiKeys.LIST_GROUPS, new ListGroupsResponseData().setErrorCode(Errors.REQUEST_TIMED_OUT.code()));
+
+        backUp().exits(1);
+
+        assertThat(read(file).omissions()).singleElement().asString().contains("does not list its groups");
+    }
+
+    @Test
+    void aFirstBackupHasTheGroupsWhoseCoordinatorAnswers() {
+        broker.groups.putAll(Map.of("billing", 160L, "invoices", 165L, "shipping", 170L));
+        short late = Errors.REQUEST_TIMED_OUT.code();
+        broker.support(
+                ApiKeys.OFFSET_FETCH,
+                new OffsetFetchResponseData()
+                        .setGroups(List.of(
+                                new OffsetFetchResponseGroup()
+                                        .setGroupId("billing")
+                                        .setErrorCode(late),
+                                new OffsetFetchResponseGroup()
+                                        .setGroupId("invoices")
+                                        .setErrorCode(late),
+                                new OffsetFetchResponseGroup().setGroupId("shipping"))));
+
+        backUp().exits(1);
+
+        assertThat(read(file).groups()).containsOnlyKeys("shipping");
+        assertThat(read(file).omissions()).singleElement().asString().contains("groups billing, invoices,");
+    }
+
+    @Test
+    void aFirstBackupIsWrittenAlthoughALeaderDoesNotServeItsRecords() throws IOException {
+        broker.cleanupPolicy = "compact";
+        broker.withholdsEnds = true;
+        Path client = Files.writeString(file.resolveSibling("client.properties"), "default.api.timeout.ms=5000");
+
+        backUp("--save-records=orders", "--command-config=" + client).exits(1);
+
+        assertThat(read(file).omissions()).singleElement().asString().contains("the current records of orders");
+    }
+
+    @Test
+    void aRunSavesNothingWhileAnotherIsWriting() throws IOException {
+        backUp().exits(0);
+        byte[] good = Files.readAllBytes(file);
+
+        try (FileChannel other =
+                FileChannel.open(Path.of(file + ".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            other.lock();
+            assertThat(backUp().exits(1).err()).contains("another run");
+        }
+
+        assertThat(file).hasBinaryContent(good);
+        assertThat(backUp().exits(0).warnings()).as("a file without a lock").isEmpty();
+    }
+
+    @Test
+    void aLockThatCannotBeTakenAtAllStopsNoBackup() throws IOException {
+        Files.createDirectory(Path.of(file + ".lock"));
+
+        assertThat(backUp().exits(0).warnings()).singleElement().asString().contains("cannot lock");
+
+        assertThat(logIn(file)).isEqualTo(new SettingsBackup.Log(150, 200));
+    }
+
+    @Test
+    void anUnreadableIncompleteFileStopsNoRunAndIsNotReplaced() throws IOException {
+        backUp().exits(0);
+        Files.writeString(incomplete, "{\"version\":3,");
+        Files.setLastModifiedTime(incomplete, FileTime.fromMillis(0));
+
+        assertThat(backUp().exits(0).warnings()).singleElement().asString().contains(incomplete + " is damaged");
+        loseGroups();
+        isKeptOut();
+
+        assertThat(Path.of(incomplete + ".19700101T000000.000Z")).hasContent("{\"version\":3,");
+    }
+
+    @Test
+    void acceptingALossKeepsTheStartsThatAKillHasSetBack() throws IOException {
+        refuseAShrunkLogBesideOneAtZero();
+
+        backUp("--accept-loss").exits(0);
+
+        assertThat(read(file).topics().get(0).partitions())
+                .containsExactly(new SettingsBackup.Log(150, 190), new SettingsBackup.Log(150, 210));
+    }
+
+    @Test
+    void onceALogWasEmptiedNoSavedStartHidesNewRecords() throws IOException {
+        refuseAShrunkLogBesideOneAtZero();
+        // Only a later run sees that this log was emptied.
+        shell.brokers.logRanges.put(ORDERS, new LogRange(0, 0, 160));
+        backUp().exits(1);
+        shell.brokers.logRanges.put(ORDERS, new LogRange(0, 0, 300));
+
+        backUp("--accept-loss").exits(0);
+
+        assertThat(read(file).topics().get(0).partitions())
+                .containsExactly(new SettingsBackup.Log(0, 300), new SettingsBackup.Log(0, 210));
+    }
+
+    private void refuseAShrunkLogBesideOneAtZero() throws IOException {
+        TopicPartition second = new TopicPartition("orders", 1);
+        broker.leaders.put("orders", List.of(1, 1));
+        shell.brokers.logRanges.put(second, new LogRange(150, 0, 200));
+        backUp().exits(0);
+        shell.brokers.logRanges.put(ORDERS, new LogRange(100, 0, 190));
+        shell.brokers.logRanges.put(second, new LogRange(0, 0, 210));
+        isKeptOut();
+    }
+
+    /** Kafka lists every group to a login that may describe the cluster. */
+    @Test
+    void aListedGroupThatIsHiddenFailsTheRunButLeavesAFirstBackup() {
+        broker.groups.putAll(Map.of("billing", 160L, "shipping", 170L));
+        broker.onRequest = request -> {
+            if (request == ApiKeys.FIND_COORDINATOR) {
+                broker.hidden.add("billing");
+            }
+        };
+
+        backUp().exits(1);
+
+        assertThat(read(file).groups()).containsOnlyKeys("shipping");
+        assertThat(read(file).omissions()).singleElement().asString().contains("describe the groups billing.");
     }
 
     @Test
@@ -303,6 +438,7 @@ final class BackupSettingsCommandTest {
 
         backUp("--accept-loss").exits(0);
         assertThat(logIn(file)).isEqualTo(new SettingsBackup.Log(0, 3));
+        assertThat(read(file).omissions()).isEmpty();
         assertThat(Path.of(file + ".20260503T101630.000Z")).hasBinaryContent(good);
         backUp().exits(0);
     }
@@ -453,6 +589,8 @@ final class BackupSettingsCommandTest {
         broker.hidden.addAll(List.of("payments", "billing"));
 
         assertThat(isKeptOut()).contains("describe the topics payments.", "describe the groups billing.");
+        assertThat(backUp("--accept-loss").exits(0).out()).contains("kept the previous backup");
+        assertThat(read(file).omissions()).as("a restore stops at these").hasSize(2);
     }
 
     @Test

@@ -156,6 +156,9 @@ class BackupBrokerTest {
                 assertThat(lost.run(Step.BACKUP, RECORDS, "--wait=1s").exits(1).output())
                         .contains("open transaction");
                 assertThat(file).hasBinaryContent(first);
+                lost.run(Step.BACKUP, RECORDS, "--wait=1s", "--accept-loss").exits(0);
+                assertThat(Json.MAPPER.readTree(file.toFile()).path("omissions").toString())
+                        .contains("open transaction");
 
                 // From now on, a transaction is nearly always open, but each one ends.
                 AtomicBoolean isSaved = new AtomicBoolean();

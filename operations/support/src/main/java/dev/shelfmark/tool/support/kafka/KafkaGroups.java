@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.GroupListing;
@@ -43,24 +44,36 @@ public record KafkaGroups(KafkaClients kafka) implements Groups {
 
     private static final Set<GroupState> WITHOUT_MEMBERS = Set.of(GroupState.EMPTY, GroupState.DEAD);
 
-    /** Lists twice, because Kafka's list silently omits a group while its coordinator moves. */
-    public Collection<GroupListing> all() {
+    /**
+     * Lists twice, because Kafka's list silently omits a group while its coordinator moves.
+     *
+     * @param onFailure is called if a broker fails to list its groups; if it returns, those groups are left out
+     */
+    public Collection<GroupListing> all(Consumer<CommandException> onFailure) {
         Map<String, GroupListing> byId = new HashMap<>();
-        listOnce().forEach(group -> byId.put(group.groupId(), group));
+        listOnce(onFailure).forEach(group -> byId.put(group.groupId(), group));
         sleep(BETWEEN_LISTINGS);
-        listOnce().forEach(group -> byId.put(group.groupId(), group));
+        listOnce(onFailure).forEach(group -> byId.put(group.groupId(), group));
         return byId.values();
     }
 
-    private Collection<GroupListing> listOnce() {
-        return kafka.get("list the groups", kafka.admin().listGroups().all());
+    private Collection<GroupListing> listOnce(Consumer<CommandException> onFailure) {
+        var answer = kafka.admin().listGroups();
+        try {
+            return kafka.get("list the groups", answer.all());
+        } catch (CommandException e) {
+            onFailure.accept(e);
+            return kafka.get("list the groups", answer.valid());
+        }
     }
 
     @Override
     public Listing list(Set<TopicPartition> partitions) {
         // A coordinator may come or go during the listing, so look before and afterwards.
         Optional<String> before = whyCoordinatorsAreMissing(OffsetsTopic.NAME);
-        Collection<GroupListing> listed = all();
+        Collection<GroupListing> listed = all(failure -> {
+            throw failure;
+        });
         Optional<String> whyIncomplete = before.or(() -> whyCoordinatorsAreMissing(OffsetsTopic.NAME))
                 .or(() -> whyShareOffsetsAreMissing(listed))
                 .or(this::whyAclsHideGroups);
