@@ -4,7 +4,7 @@ import dev.shelfmark.tool.restore.cluster.Choices.Loss;
 import dev.shelfmark.tool.restore.files.Plan;
 import dev.shelfmark.tool.restore.files.SettingsBackup.Position;
 import dev.shelfmark.tool.storage.reader.OffsetRange;
-import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.groups.SkipOption;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -19,17 +19,18 @@ final class AbsentSegments {
     private static final String BRING_BACK =
             "If their objects are archived, or missing from a copy of the bucket, bring them back and run 'shelfmark repair'"
                     + " again. ";
+    private static final String ADVICE = "(docs/guides/repair.md#move-consumers-past-a-gap)";
 
     private AbsentSegments() {}
 
-    static void remark(Plan plan, List<Proposal.Row> rows, Set<Loss> accepted, Remarks remarks) {
+    static void remark(Plan plan, List<Proposal.Row> rows, Choices choices, Remarks remarks) {
         List<String> atStart = new ArrayList<>();
         List<String> later = new ArrayList<>();
         for (Proposal.Row row : rows) {
             row.lost().missingStart().ifPresent(offsets -> atStart.add(describe(row, offsets)));
             row.lost().missingLater().forEach(offsets -> later.add(describe(row, offsets)));
         }
-        if (accepted.contains(Loss.LATER_START)) {
+        if (choices.accepted().contains(Loss.LATER_START)) {
             atStart.forEach(offsets -> remarks.note("given up before the first segment", offsets));
         } else {
             remarks.stop(
@@ -37,22 +38,30 @@ final class AbsentSegments {
                     atStart,
                     BRING_BACK + "If they are gone for good, add:\n--accept-later-start");
         }
-        Set<String> skipping = groupsBeforeAGap(plan, rows);
-        String advice = "(docs/guides/restore.md#missing-segments)";
-        if (accepted.contains(Loss.GAPS)) {
+        if (choices.accepted().contains(Loss.GAPS)) {
             later.forEach(offsets -> remarks.note("given up after the first segment", offsets));
-            skipping.forEach(
-                    group -> remarks.note("groups that would skip from a gap to the end of the log " + advice, group));
+            remarkGroups(groupsBeforeAGap(plan, rows), choices, remarks);
         } else {
-            String groups = skipping.isEmpty()
-                    ? ""
-                    : "At a gap, these groups would skip to the end of the log: " + Formats.some(skipping) + " "
-                            + advice + ". ";
             remarks.stop(
                     "No segment holds these tiered records",
                     later,
-                    groups + BRING_BACK + "If they are gone for good, add:\n--accept-gaps");
+                    BRING_BACK + "If they are gone for good, add:\n--accept-gaps");
         }
+    }
+
+    /** Accepting a gap gives up only its own records, whereas such a group would lose all later ones too. */
+    private static void remarkGroups(Set<String> beforeAGap, Choices choices, Remarks remarks) {
+        beforeAGap.stream()
+                .filter(choices.maySkip())
+                .forEach(group -> remarks.note("groups that must be moved when they reach a gap " + ADVICE, group));
+        List<String> atRisk =
+                beforeAGap.stream().filter(choices.maySkip().negate()).toList();
+        remarks.stop(
+                "At a gap, these groups would skip intact records up to the end of the log",
+                atRisk,
+                "Give their consumers auto.offset.reset=none, so that they fail there and can be moved " + ADVICE
+                        + ". When you have done so, or if a group is no longer used, add:\n"
+                        + SkipOption.accepting(atRisk));
     }
 
     private static Set<String> groupsBeforeAGap(Plan plan, List<Proposal.Row> rows) {

@@ -235,7 +235,7 @@ class PlannerTest {
         UUID other = new UUID(2, 2);
         LostTopics lost = backedUp(Map.of());
         add(lost, new PartitionKey("lost", other, 0), BACKUP_MS + 1);
-        var choices = new Choices(Set.of(), Set.of(TextualId.of(other)), Map.of(), null, Set.of());
+        var choices = new Choices(Set.of(), Set.of(TextualId.of(other)), Map.of(), null, Set.of(), group -> false);
 
         Plan plan = propose(lost, choices, NOW).plan();
 
@@ -247,6 +247,18 @@ class PlannerTest {
     void groupBeyondTheLogEndContinuesWithTheFirstNewRecord() {
         assertThat(plan(backedUp(Map.of()), ORDERS, 0).groups().get("readers"))
                 .startsWith(new SettingsBackup.Position("orders", 0, 100, -1, ""));
+    }
+
+    @Test
+    void groupInAGapContinuesWithTheFirstRecordAfterIt() {
+        LostTopics lost = backedUp(Map.of());
+        lost.add(
+                new ListedPartition(new PartitionKey("lost", ORDERS, 0), "orders", 2, 2, PartitionDeletion.NONE),
+                tiered(0, segment(0, 99, Map.of(0, 0L)), segment(9_000, 9_099, Map.of(0, 9_000L))),
+                List::of);
+
+        assertThat(propose(lost, Choices.NONE, NOW).plan().groups().get("readers"))
+                .startsWith(new SettingsBackup.Position("orders", 0, 9_000, -1, ""));
     }
 
     @Test

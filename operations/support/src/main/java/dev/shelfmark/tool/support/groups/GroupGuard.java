@@ -4,7 +4,6 @@ import com.google.common.collect.Multimaps;
 import dev.shelfmark.tool.support.console.EscapingWriter;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.Messages;
-import dev.shelfmark.tool.support.console.Shell;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.Groups;
@@ -201,11 +200,8 @@ public final class GroupGuard {
     /** The safe way on comes last, because that is the line that people read. */
     private CommandException refusal(Survey survey, Predicate<Exposure> isSafe, boolean canRead) {
         Set<String> atRisk = atRisk(survey, isSafe);
-        String options = atRisk.stream()
-                .map(group -> SkipOption.NAME + (group.startsWith("-") ? "=" : " ") + Shell.quote(group))
-                .collect(Collectors.joining(" "));
         messages.line("If a group is no longer used, or has auto.offset.reset=none, accept it with this option:");
-        messages.line("    " + EscapingWriter.oneLine(options));
+        messages.line("    " + SkipOption.accepting(atRisk));
         String message = "groups could skip intact records up to the end of the log, so no offsets were given up";
         return survey.listing()
                 .whyIncomplete()
