@@ -24,6 +24,7 @@ import dev.shelfmark.tool.check.TieredCluster;
 import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.run.CheckRun;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
+import dev.shelfmark.tool.support.cluster.CutoverMarker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -234,6 +235,26 @@ final class RecoveryTest extends TieredCluster {
         assertThat(repair(" --yes").exits(1).err()).contains("shelfmark migrate");
 
         assertThat(state()).isNull();
+    }
+
+    @Test
+    void soAreBrokersThatHideTheirSettingsUnlessTheOperatorVouches() {
+        upload(segment(0, 99));
+        shell.brokers.write(0, new byte[1]);
+
+        assertThat(repair(" --yes").exits(1).err()).contains("hide their settings", "--trust-bucket");
+
+        assertThat(state()).isNull();
+        assertThat(repair(" --trust-bucket").terminal()).contains("would repair 1");
+    }
+
+    @Test
+    void theCutoverMarkerVouchesForBrokersThatHideTheirSettings() {
+        upload(segment(0, 99));
+        shell.brokers.createMetadataTopic(3, (short) 1);
+        CutoverMarker.put(shell.brokers, shell.brokers.metadataTopic().orElseThrow(), () -> {});
+
+        assertThat(repair("").terminal()).contains("would repair 1");
     }
 
     @Test
@@ -499,7 +520,8 @@ final class RecoveryTest extends TieredCluster {
         upload(segment(0, 99));
         shell.brokers.write(0, new byte[1]);
 
-        assertThat(repair(" --yes" + LOSE).exits(1).err()).contains("remains paused", "shelfmark migrate");
+        assertThat(repair(" --yes --trust-bucket" + LOSE).exits(1).err())
+                .contains("remains paused", "shelfmark migrate");
         assertThat(rows()).isEmpty();
     }
 

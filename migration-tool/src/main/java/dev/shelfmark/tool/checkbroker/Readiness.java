@@ -71,7 +71,9 @@ record Readiness(BrokerFile file, BrokerOptions brokers, ToolContext context, Me
             return List.of(LoginCheck.failure(
                     file,
                     "cluster " + clusterId + " is not registered in the catalogue at " + store.address(),
-                    "If that is the right catalogue, first run 'shelfmark migrate --import-only', or 'shelfmark init'"
+                    "Make sure that this is the right catalogue. If the cluster has used Shelfmark before, its"
+                            + " catalogue was lost, so do not restart the broker, and follow docs/guides/recovery.md."
+                            + " Only if it never has, first run 'shelfmark migrate --import-only', or 'shelfmark init'"
                             + " for a cluster without tiered data"));
         }
         messages.line(

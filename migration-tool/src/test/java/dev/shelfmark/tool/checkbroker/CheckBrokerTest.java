@@ -113,6 +113,7 @@ final class CheckBrokerTest {
         Files.writeString(machine.logs.resolve("meta.properties"), "cluster.id=other");
 
         assertNotReady("cluster other is not registered");
+        assertNotReady("do not restart the broker, and follow docs/guides/recovery.md");
     }
 
     @Test

@@ -18,7 +18,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
-import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -84,7 +83,7 @@ public final class FindingsTable implements AutoCloseable {
                     + " cannot get that far yet needs auto.offset.reset=none, because by default it would skip to the"
                     + " end of the log (docs/guides/repair.md#move-consumers-past-a-gap)";
 
-    private static final int MAX_RESETS = 20;
+    private static final int MAX_COMMANDS = 20;
 
     private final Table<Row> rows;
     private final boolean text;
@@ -93,7 +92,7 @@ public final class FindingsTable implements AutoCloseable {
     private final Advice advice;
     private final Map<FindingCause, Long> counts = new EnumMap<>(FindingCause.class);
     private final SetMultimap<FindingType, String> nextSteps = LinkedHashMultimap.create();
-    private final Set<FindingCause> withCommand = EnumSet.noneOf(FindingCause.class);
+    private final SetMultimap<FindingType, String> commands = LinkedHashMultimap.create();
     private final Set<String> warnings = new TreeSet<>();
     private final List<String> resets = new ArrayList<>();
     private final List<String> logStarts = new ArrayList<>();
@@ -117,7 +116,7 @@ public final class FindingsTable implements AutoCloseable {
             RowKey key = new RowKey(
                     finding.cause(), result.apply(finding), finding.action() != null, isAlone ? finding : null);
             groups.computeIfAbsent(key, unused -> new ArrayList<>()).add(finding);
-            if (movesConsumers(finding) && resets.size() < MAX_RESETS) {
+            if (movesConsumers(finding) && resets.size() < MAX_COMMANDS) {
                 resets.add(command(finding));
             } else if (finding.action() instanceof Finding.MoveLogStart) {
                 logStarts.add(command(finding));
@@ -131,7 +130,7 @@ public final class FindingsTable implements AutoCloseable {
             nextSteps.put(same.get(0).kind(), advice.nextStep(same.get(0)));
         }
         if (hasCommand(same.get(0))) {
-            withCommand.add(same.get(0).cause());
+            commands.put(same.get(0).kind(), repairCommand(same.get(0)));
         }
         messages.end();
         Long start = known(same, Finding::startOffset).min(Long::compare).orElse(null);
@@ -175,7 +174,11 @@ public final class FindingsTable implements AutoCloseable {
         if (finding.action() instanceof Finding.MoveLogStart) {
             return deleteRecordsCommand(finding);
         }
-        return hasCommand(finding) ? finding.cause().command().replace(" TOPIC", " " + topic) : "";
+        return hasCommand(finding) ? repairCommand(finding) : "";
+    }
+
+    private static String repairCommand(Finding finding) {
+        return finding.cause().command().replace(" TOPIC", " " + safeTopic(finding));
     }
 
     /**
@@ -229,10 +232,8 @@ public final class FindingsTable implements AutoCloseable {
         messages.line(Formats.count(count) + " x " + kind + ": " + advice.meaning(kind));
         if (nextSteps.containsKey(kind)) {
             nextSteps.get(kind).forEach(step -> messages.paragraph("    ", step));
-            kind.causes().stream()
-                    .filter(withCommand::contains)
-                    .map(FindingCause::command)
-                    .distinct()
+            commands.get(kind).stream()
+                    .limit(MAX_COMMANDS)
                     .forEach(command -> messages.line("    command: " + command));
         }
     }

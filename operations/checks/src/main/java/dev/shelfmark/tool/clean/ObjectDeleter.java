@@ -9,6 +9,7 @@ import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.StoreAdministration;
+import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.check.CheckSession;
@@ -17,6 +18,7 @@ import dev.shelfmark.tool.storage.bucket.Bucket;
 import dev.shelfmark.tool.storage.bucket.SegmentName;
 import dev.shelfmark.tool.storage.bucket.StoredObject;
 import dev.shelfmark.tool.support.cli.Workers;
+import dev.shelfmark.tool.support.console.Shell;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.util.HashMap;
 import java.util.List;
@@ -49,7 +51,9 @@ record ObjectDeleter(CheckSession session, Bucket bucket, Workers requests) {
             String id = cluster.clusterId();
             ClusterStatus status =
                     ClusterStatus.read(administration, id, session.context().now());
-            if (status.state() != ClusterState.READY) {
+            if (status.state() == ClusterState.RECOVERING && cluster.condition() == CatalogueCondition.REPLACED) {
+                throw replaced(id);
+            } else if (status.state() != ClusterState.READY) {
                 throw untrusted(id, "is " + StateMeaning.name(status.state()));
             } else if (status.refusals().isCatalogueRefused()) {
                 throw untrusted(id, "has brokers that refuse the catalogue");
@@ -62,7 +66,15 @@ record ObjectDeleter(CheckSession session, Bucket bucket, Workers requests) {
     private static CommandException untrusted(String cluster, String why) {
         return CommandException.refused("cluster " + cluster + " " + why
                 + ", so the catalogue may be missing the rows of objects that are still needed, and"
-                + " nothing more is deleted. Run 'shelfmark check' to see the next step");
+                + " nothing more is deleted. To see the next step, run: shelfmark state --cluster="
+                + Shell.quote(cluster));
+    }
+
+    private static CommandException replaced(String cluster) {
+        return CommandException.refused("the catalogue still has cluster " + cluster
+                        + ", which a restore has replaced, so nothing more is deleted")
+                .withSteps(List.of("Once 'shelfmark restore finish' has succeeded, remove that cluster's rows, and then"
+                        + " run this command again:\nshelfmark state delete -- " + Shell.quote(cluster)));
     }
 
     /**

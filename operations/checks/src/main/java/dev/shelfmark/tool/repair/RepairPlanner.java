@@ -12,6 +12,7 @@ import dev.shelfmark.tool.check.run.WrongBucketCheck;
 import dev.shelfmark.tool.check.snapshot.CatalogueMode;
 import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import dev.shelfmark.tool.support.cluster.ClusterIdentity;
+import dev.shelfmark.tool.support.cluster.MarkerStatus;
 import dev.shelfmark.tool.support.cluster.SharedTopics;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.Shell;
@@ -126,9 +127,11 @@ record RepairPlanner(
             return;
         }
         brokers.requireReleaseFor("'shelfmark repair'");
-        Set<Integer> without = brokers.hasMetadataTopic()
-                ? new ClusterIdentity(session.store().store(), brokers).brokersWithoutPlugin()
-                : Set.of();
+        if (!brokers.hasMetadataTopic()) {
+            return;
+        }
+        ClusterIdentity identity = new ClusterIdentity(session.store().store(), brokers);
+        Set<Integer> without = identity.brokersWithoutPlugin();
         if (!without.isEmpty()) {
             throw CommandException.refused("nothing was changed, because these brokers run Kafka's own manager, and may"
                             + " still write to its topic: " + Formats.some(without))
@@ -136,6 +139,25 @@ record RepairPlanner(
                             "If the cluster has never used a catalogue, run 'shelfmark migrate' instead.",
                             "Otherwise, restart those brokers with the plugin, and run this again."));
         }
+        Set<Integer> unknown = identity.brokersWithUnknownManager(checker.now());
+        if (!unknown.isEmpty() && !session.trustsBucket() && !isPausedAnyway(brokers)) {
+            throw CommandException.refused("nothing was changed, because these brokers hide their settings or do not"
+                            + " answer, so they may run Kafka's own manager: " + Formats.some(unknown))
+                    .withSteps(List.of(
+                            "Give this login DescribeConfigs on the cluster, and run this again once they answer.",
+                            "If you cannot, make sure that they run the plugin, " + ClusterIdentity.CHECK_FIRST
+                                    + ", and add --trust-bucket."));
+        }
+    }
+
+    /** After the cutover, neither the plugin nor Kafka's own manager works in a cluster that the catalogue has lost. */
+    private boolean isPausedAnyway(Brokers brokers) {
+        if (session.store().clusters().find(checker.clusterId()).isPresent()) {
+            return checker.state() == ClusterState.RECOVERING;
+        }
+        MarkerStatus marker = MarkerStatus.readInAnyState(
+                session.store().administration(), session.listing(), checker.clusterId(), brokers);
+        return marker.kind() == MarkerStatus.Kind.FINE;
     }
 
     private void requireRecoverable(Finding reason, CatalogueMode ofCatalogue) {

@@ -10,6 +10,7 @@ import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.TextualId;
+import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.AuditFixture;
@@ -157,10 +158,19 @@ final class CleanCommandTest extends TieredCluster {
     void everyClusterMustBeReadyAndUsed() {
         clean("").exits(0);
         shell.cluster(new ClusterRecord("other", ClusterState.IMPORTING, 1, Shell.NOW, "bob", ""));
-        assertThat(clean(" --yes").exits(1).err()).contains("cluster other is importing");
+        assertThat(clean(" --yes").exits(1).err())
+                .contains("cluster other is importing", "shelfmark state --cluster=other");
         brokerRefuses();
         assertThat(clean(" --yes").exits(1).err()).contains("tiered storage is paused on all brokers");
         assertThat(exists(orphan)).isTrue();
+    }
+
+    @Test
+    void aClusterThatARestoreHasReplacedMustBeDeletedFirst() {
+        shell.cluster(new ClusterRecord(
+                "lost", ClusterState.RECOVERING, 1, Shell.NOW, "bob", "", CatalogueCondition.REPLACED));
+
+        assertThat(clean("").exits(1).err()).endsWith(" shelfmark state delete -- lost\n");
     }
 
     @Test

@@ -44,7 +44,8 @@ final class AnyPartitionTest extends TieredCluster {
     void aLostObjectIsFoundAndRetiredOnlyThere() {
         odd.put(segment(100, 199), upload(odd, segment(200, 299)));
         assertThat(kinds()).containsExactly("MISSING_OBJECT");
-        assertThat(repair(" --yes").exits(1).err()).contains("--retire " + odd.topic());
+        assertThat(repair(" --yes").exits(1).err())
+                .contains("command: shelfmark repair --retire " + odd.topic(), "add --retire " + odd.topic());
 
         repair(" --yes --retire *").exits(1);
 
