@@ -258,7 +258,7 @@ public final class MigrateCommand extends ToolCommand {
             }
             GroupsAtGaps.protect(run, skipping, options.strimzi != null);
             String next = options.strimzi == null
-                    ? "run 'shelfmark topics' to see what was imported, and 'shelfmark migrate' to continue"
+                    ? "add the plugin to each broker's settings, and run 'shelfmark migrate' before any restart"
                     : "apply the Kafka resource with Shelfmark's lines, wait until it is ready, and then cut over";
             progress().next(next);
             return;

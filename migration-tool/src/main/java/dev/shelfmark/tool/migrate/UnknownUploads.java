@@ -1,9 +1,16 @@
 package dev.shelfmark.tool.migrate;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Streams;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import dev.shelfmark.store.admin.ListedPartition;
+import dev.shelfmark.store.admin.Pages;
+import dev.shelfmark.store.admin.PartitionScan;
+import dev.shelfmark.store.admin.SegmentCriteria;
+import dev.shelfmark.store.admin.SegmentSearch;
 import dev.shelfmark.tool.migrate.run.Migration;
 import dev.shelfmark.tool.migrate.run.MigrationOptions;
 import dev.shelfmark.tool.support.console.Shell;
@@ -13,6 +20,7 @@ import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -77,19 +85,7 @@ final class UnknownUploads {
     }
 
     private Set<String> find() {
-        Set<Uuid> known = run.kafka.topics().keySet();
-        Map<Uuid, String> uploading = new HashMap<>();
-        for (ListedPartition partition :
-                run.store.listing().partitions(run.clusterId).beforeEachPage(run.cancellation::check)) {
-            Uuid id = KafkaMapping.uuid(partition.key().topicId());
-            if (partition.liveSegments() > 1
-                    && !known.contains(id)
-                    && !uploading.containsKey(id)
-                    && !accepted.contains(partition.topicName())
-                    && keepsUploading(partition)) {
-                uploading.put(id, partition.topicName());
-            }
-        }
+        Map<Uuid, String> uploading = withRecentUploads(unknownPartitions());
         Set<String> names = new TreeSet<>();
         if (!uploading.isEmpty()) {
             // A topic may have been created since we listed them.
@@ -102,15 +98,41 @@ final class UnknownUploads {
         return names;
     }
 
-    private boolean keepsUploading(ListedPartition partition) {
-        long finished = 0;
-        long newestMs = Long.MIN_VALUE;
-        for (SegmentRecord row : run.store.listing().segments(partition.key(), Kept.LIVE)) {
-            if (row.finished()) {
-                finished++;
-                newestMs = Math.max(newestMs, row.eventTimestampMs());
+    private List<ListedPartition> unknownPartitions() {
+        Set<Uuid> known = run.kafka.topics().keySet();
+        return Streams.stream(run.store.listing().partitions(run.clusterId).beforeEachPage(run.cancellation::check))
+                .filter(partition -> partition.liveSegments() > 1
+                        && !known.contains(KafkaMapping.uuid(partition.key().topicId()))
+                        && !accepted.contains(partition.topicName()))
+                .toList();
+    }
+
+    /** Lets the store search, because deleted topics may have left many segments, and uploads are paused meanwhile. */
+    private Map<Uuid, String> withRecentUploads(List<ListedPartition> partitions) {
+        long sinceMs = run.context.now().minus(RECENTLY).toEpochMilli();
+        SegmentCriteria recent = new SegmentCriteria(
+                Set.of(SegmentState.COPY_SEGMENT_FINISHED), sinceMs, Long.MAX_VALUE, Long.MAX_VALUE, Long.MIN_VALUE);
+        Iterator<Pages<SegmentRecord>> uploads = new PartitionScan(run.store.listing(), run.cancellation::check)
+                .search(
+                        partitions.stream().map(ListedPartition::key).toList(),
+                        Kept.LIVE,
+                        new SegmentSearch(recent, Long.MIN_VALUE, null));
+        Map<Uuid, String> topics = new HashMap<>();
+        for (ListedPartition partition : partitions) {
+            Pages<SegmentRecord> found = uploads.next();
+            Uuid id = KafkaMapping.uuid(partition.key().topicId());
+            if (!topics.containsKey(id) && !Iterables.isEmpty(found) && hasSeveralUploads(partition)) {
+                topics.put(id, partition.topicName());
             }
         }
-        return finished > 1 && newestMs >= run.context.now().minus(RECENTLY).toEpochMilli();
+        return topics;
+    }
+
+    private boolean hasSeveralUploads(ListedPartition partition) {
+        return Streams.stream(run.store.listing().segments(partition.key(), Kept.LIVE))
+                .filter(SegmentRecord::finished)
+                .skip(1)
+                .findAny()
+                .isPresent();
     }
 }

@@ -43,7 +43,9 @@ class MigrateImportTest extends MigratingCluster {
     @Test
     void createsTheSchemaImportsAndContinuesWhereItEnded() throws IOException {
         assertThat(migrate("--import-only").exits(0).err())
-                .contains("done: V1", "skipped events are in " + skipped, "4 partitions match");
+                .contains("done: V1", "skipped events are in " + skipped, "4 partitions match")
+                .contains(
+                        "next: add the plugin to each broker's settings, and run 'shelfmark migrate' before any restart");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(skipped)))
                 .isEqualTo("rw-------");
         assertThat(skipped).content().contains("FINISHED_WITHOUT_START");

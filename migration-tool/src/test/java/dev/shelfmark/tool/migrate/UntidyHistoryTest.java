@@ -15,13 +15,13 @@ import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
 import dev.shelfmark.tool.check.TieredCluster;
 import dev.shelfmark.tool.migrate.brokerfile.TrustedFilesTest;
+import dev.shelfmark.tool.support.cluster.CutoverMarker;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.OffsetKind;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.ReadProbe;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -394,7 +394,7 @@ final class UntidyHistoryTest extends TieredCluster {
     @ValueSource(booleans = {false, true})
     void theAdvisedCommandsRecoverAMigratedClusterWhoseDatabaseIsEmpty(boolean hasSchema) throws IOException {
         SegmentRecord segment = upload(tier(0, 99));
-        shell.brokers.write(1, "Shelfmark fence: ".getBytes(StandardCharsets.US_ASCII));
+        CutoverMarker.put(shell.brokers, shell.brokers.metadataTopic().orElseThrow(), () -> {});
         leaderHas(7, 100, 99, configure());
         nameTheBucket();
         if (!hasSchema) {
