@@ -36,8 +36,12 @@ import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.failure.Secrets;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.KafkaBrokers;
+import java.io.BufferedOutputStream;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -137,7 +141,9 @@ public final class Shelfmark extends RootCommand {
                 .toList();
         StopSignal stop = new StopSignal(Duration.ofSeconds(30));
         // Results are for programs too, so they must not depend on the locale.
-        PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
+        // System.out has so small a buffer that a long listing would spend much of its time on system calls.
+        OutputStream results = new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), 1 << 18);
+        PrintWriter out = new PrintWriter(results, true, StandardCharsets.UTF_8);
         PrintWriter err = new PrintWriter(System.err, true, Charset.defaultCharset());
         // The launcher knows which of the two streams are terminals.
         boolean errIsTerminal = Boolean.getBoolean("shelfmark.terminal");

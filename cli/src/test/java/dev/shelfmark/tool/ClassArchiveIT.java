@@ -20,8 +20,13 @@ final class ClassArchiveIT {
     private static final String PROGRAM = """
             package dev.shelfmark.tool;
             public class Shelfmark {
-                public static void main(String[] args) {
+                public static void main(String[] args) throws Exception {
                     System.out.println("WORD");
+                    if (java.util.List.of(args).contains("wait")) {
+                        Runtime.getRuntime().addShutdownHook(new Thread(() -> System.out.println("stopped")));
+                        java.nio.file.Files.copy(System.in, java.nio.file.Path.of("input"));
+                        Thread.sleep(60_000);
+                    }
                     System.exit(java.util.List.of(args).contains("fail") ? 3 : 0);
                 }
             }""";
@@ -99,6 +104,13 @@ final class ClassArchiveIT {
     void aRunThatFailsOrChangesSomethingLeavesNoArchive() {
         assertThat(run("bin/shelfmark state fail || echo $?; bin/shelfmark state set; find home -name '*.jsa*'"))
                 .isEqualTo("first\n3\nfirst");
+    }
+
+    @Test
+    void theFirstRunPassesItsInputAndSigtermOnToJava() {
+        assertThat(run("echo typed | bin/shelfmark state wait & until [ -s input ]; do kill -0 $!; sleep 0.1; done;"
+                        + " kill $!; wait $! || echo $?; cat input; find home -name '*.jsa*'"))
+                .isEqualTo("first\nstopped\n143\ntyped");
     }
 
     @Test

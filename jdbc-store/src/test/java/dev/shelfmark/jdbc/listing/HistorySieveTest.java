@@ -60,7 +60,7 @@ final class HistorySieveTest {
     }
 
     @Test
-    void aPartitionInWhichAStatementEndsIsExaminedAgain() {
+    void aStatementStopsAfterThePartitionInWhichItReachesItsLimit() {
         for (int partition = 0; partition < 14; partition++) {
             addPartition(900, partition == 11 ? DELETE_SEGMENT_STARTED.code() : 0);
         }
@@ -76,6 +76,15 @@ final class HistorySieveTest {
         addPartition(2, UNKNOWN_STATE);
 
         assertThat(remaining(DELETIONS)).containsExactly(0, 2);
+    }
+
+    @Test
+    void aPartitionThatWasNeverWrittenDoesNotEndTheStatement() {
+        keys.add(new PartitionKey(first.clusterId(), first.topicId(), 0));
+        addPartition(2, DELETE_SEGMENT_STARTED.code());
+
+        assertThat(remaining(DELETIONS)).containsExactly(1);
+        assertThat(requests).isEqualTo(1);
     }
 
     @Test

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PartitionScan {
 
+    private static final int FEWEST_KEYS = 200;
+
     private final CatalogueListing listing;
     private final Runnable beforeEachRequest;
 
@@ -96,6 +98,7 @@ public final class PartitionScan {
         return new Iterator<>() {
             private Iterator<S> set = Collections.emptyIterator();
             private int next;
+            private int wanted = CatalogueListing.MAX_PAGE;
 
             @Override
             public boolean hasNext() {
@@ -109,8 +112,11 @@ public final class PartitionScan {
                 }
                 if (!set.hasNext()) {
                     beforeEachRequest.run();
-                    set = read.apply(ofOneRequest(keys, next, PartitionKey::clusterId))
-                            .iterator();
+                    List<PartitionKey> asked = ofOneRequest(keys, next, wanted, PartitionKey::clusterId);
+                    List<S> answers = read.apply(asked);
+                    // Sending many more keys than the store gets to would cost nearly as much as its answer.
+                    wanted = Math.min(CatalogueListing.MAX_PAGE, Math.max(FEWEST_KEYS, 2 * answers.size()));
+                    set = answers.iterator();
                 }
                 return item.apply(keys.get(next++), set.next());
             }
@@ -140,8 +146,11 @@ public final class PartitionScan {
         int next = 0;
         while (next < partitions.size()) {
             beforeEachRequest.run();
-            List<ListedPartition> set =
-                    ofOneRequest(partitions, next, listed -> listed.key().clusterId());
+            List<ListedPartition> set = ofOneRequest(
+                    partitions,
+                    next,
+                    CatalogueListing.MAX_PAGE,
+                    listed -> listed.key().clusterId());
             for (Subtotal first : listing.totals(set, criteria, newSinceMs, null)) {
                 ListedPartition partition = partitions.get(next++);
                 Subtotal part = first;
@@ -156,15 +165,12 @@ public final class PartitionScan {
         }
     }
 
-    /**
-     * Returns the partitions for one request: at most a page of them, from position {@code first}, all in the same
-     * cluster.
-     */
-    private static <T> List<T> ofOneRequest(List<T> partitions, int first, Function<T, String> clusterOf) {
+    /** Returns the partitions for one request, from position {@code first}, all in the same cluster. */
+    private static <T> List<T> ofOneRequest(List<T> partitions, int first, int most, Function<T, String> clusterOf) {
         String clusterId = clusterOf.apply(partitions.get(first));
         return partitions.subList(first, partitions.size()).stream()
                 .takeWhile(partition -> clusterOf.apply(partition).equals(clusterId))
-                .limit(CatalogueListing.MAX_PAGE)
+                .limit(most)
                 .toList();
     }
 

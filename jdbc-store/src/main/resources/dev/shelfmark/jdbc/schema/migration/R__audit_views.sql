@@ -111,13 +111,14 @@ comment on view clusters is 'One row per Kafka cluster. Unless source_of_truth i
 -- While a partition has the deletion mark (deletion = 3), all its live segments count as DELETE_SEGMENT_STARTED. See
 -- DeletionMark.
 --
--- Each branch of the union reads one partial index. The large branches have a constant state, so that PostgreSQL skips
--- those that a condition on the state excludes.
+-- Each branch of the unions can read one partial index. The large branches have a constant state, so that PostgreSQL
+-- skips those that a condition on the state excludes. Nearly all segments are in the first one. It is an ordinary join,
+-- so that a topic that fills much of the table is read in one pass, instead of one pass for each of its partitions.
 create or replace view segments as
-select p.cluster_id,
-       p.topic_name as topic,
-       p.topic_id_text as topic_id,
-       p.partition,
+select s.cluster_id,
+       s.topic_name as topic,
+       s.topic_id_text as topic_id,
+       s.partition,
        textual_id(s.segment_id) as segment_id,
        s.start_offset,
        s.end_offset,
@@ -133,28 +134,36 @@ select p.cluster_id,
        s.version,
        s.finished_version,
        s.deleted_at,
-       p.source_of_truth
-from (select *, textual_id(topic_id) as topic_id_text,
-             cluster_id = any (array(select cluster_id from clusters where source_of_truth)) as source_of_truth
-      from topic_partition
-      where cluster_id = any (array(select cluster_id from clusters where source_of_truth)) or allow_outdated(cluster_id)
-      order by partition_id) p
-cross join lateral (
-  select *, 'COPY_SEGMENT_FINISHED' as state_name
-  from segment
-  where partition_id = p.partition_id and state = 1 and deleted_at is null and p.deletion is distinct from 3
+       s.source_of_truth
+from (
+  select p.cluster_id, p.topic_name, p.topic_id_text, p.partition, p.source_of_truth, f.*, 'COPY_SEGMENT_FINISHED' as state_name
+  from (select *, textual_id(topic_id) as topic_id_text,
+               cluster_id = any (array(select cluster_id from clusters where source_of_truth)) as source_of_truth
+        from topic_partition
+        where cluster_id = any (array(select cluster_id from clusters where source_of_truth)) or allow_outdated(cluster_id)
+        order by partition_id) p
+  join segment f on f.partition_id = p.partition_id
+  where f.state = 1 and f.deleted_at is null and p.deletion is distinct from 3
   union all
-  select *, 'DELETE_SEGMENT_STARTED'
-  from segment
-  where partition_id = p.partition_id and state = 1 and deleted_at is null and p.deletion = 3
-  union all
-  select *, segment_state(case when p.deletion = 3 and state = 0 then 2::smallint else state end)
-  from segment
-  where partition_id = p.partition_id and state <> 1 and deleted_at is null
-  union all
-  select *, 'DELETE_SEGMENT_FINISHED'
-  from segment
-  where partition_id = p.partition_id and deleted_at is not null
+  select p.cluster_id, p.topic_name, p.topic_id_text, p.partition, p.source_of_truth, other.*
+  from (select *, textual_id(topic_id) as topic_id_text,
+               cluster_id = any (array(select cluster_id from clusters where source_of_truth)) as source_of_truth
+        from topic_partition
+        where cluster_id = any (array(select cluster_id from clusters where source_of_truth)) or allow_outdated(cluster_id)
+        order by partition_id) p
+  cross join lateral (
+    select *, 'DELETE_SEGMENT_STARTED'
+    from segment
+    where partition_id = p.partition_id and state = 1 and deleted_at is null and p.deletion = 3
+    union all
+    select *, segment_state(case when p.deletion = 3 and state = 0 then 2::smallint else state end)
+    from segment
+    where partition_id = p.partition_id and state <> 1 and deleted_at is null
+    union all
+    select *, 'DELETE_SEGMENT_FINISHED'
+    from segment
+    where partition_id = p.partition_id and deleted_at is not null
+  ) other
 ) s;
 comment on view segments is 'One row per segment, including deleted segments until they are purged. changed_at comes from the broker''s clock, and deleted_at from the database''s.';
 

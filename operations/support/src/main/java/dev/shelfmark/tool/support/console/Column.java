@@ -68,8 +68,12 @@ public record Column<R>(String name, String title, Function<R, @Nullable Object>
     @Nullable
     Object json(R row) {
         Object value = getter.apply(row);
-        boolean kept = value instanceof List || value instanceof Number || value instanceof Boolean;
-        return kept || value == null ? value : text(value);
+        return value == null || isPlain(value) || value instanceof List ? value : text(value);
+    }
+
+    /** Nearly all values are plain. Ask this first, because Java takes much longer to find that a value is no list. */
+    private static boolean isPlain(Object value) {
+        return value instanceof String || value instanceof Number || value instanceof Boolean;
     }
 
     /** The exact value as text. Spaces separate the elements of a list. */
@@ -78,12 +82,14 @@ public record Column<R>(String name, String title, Function<R, @Nullable Object>
     }
 
     private static String text(@Nullable Object value) {
-        if (value instanceof List<?> list) {
+        if (value == null || isPlain(value)) {
+            return Objects.toString(value, "");
+        } else if (value instanceof List<?> list) {
             StringJoiner joined = new StringJoiner(" ");
             list.forEach(element -> joined.add(text(element)));
             return joined.toString();
         }
-        return value instanceof Instant instant ? Formats.exact(instant) : Objects.toString(value, "");
+        return value instanceof Instant instant ? Formats.exact(instant) : value.toString();
     }
 
     /** The value in human-readable form, which may be rounded. */

@@ -4,9 +4,9 @@ import com.google.common.collect.Comparators;
 import java.io.PrintWriter;
 import java.time.Instant;
 import java.time.LocalDate;
-import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -21,6 +21,8 @@ public final class Formats {
     static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
+    private static final DateTimeFormatter EXACT =
+            new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
     private static final Instant FIRST = Instant.parse("0001-01-01T00:00:00Z");
     private static final Instant LAST = Instant.parse("9999-12-31T23:59:59.999Z");
 
@@ -75,24 +77,7 @@ public final class Formats {
      * and sort as text. Later years do occur, because some producers send microseconds as a record's timestamp.
      */
     public static String exact(Instant instant) {
-        Instant within = Comparators.max(FIRST, Comparators.min(instant, LAST));
-        LocalDateTime time = LocalDateTime.ofEpochSecond(within.getEpochSecond(), 0, ZoneOffset.UTC);
-        // A DateTimeFormatter would take a tenth of a full listing's time.
-        char[] text = "0000-00-00T00:00:00.000Z".toCharArray();
-        putDigits(text, 4, time.getYear());
-        putDigits(text, 7, time.getMonthValue());
-        putDigits(text, 10, time.getDayOfMonth());
-        putDigits(text, 13, time.getHour());
-        putDigits(text, 16, time.getMinute());
-        putDigits(text, 19, time.getSecond());
-        putDigits(text, 23, within.getNano() / 1_000_000);
-        return new String(text);
-    }
-
-    private static void putDigits(char[] text, int end, int number) {
-        for (int rest = number, place = end - 1; rest > 0; rest /= 10, place--) {
-            text[place] = (char) ('0' + rest % 10);
-        }
+        return EXACT.format(Comparators.max(FIRST, Comparators.min(instant, LAST)));
     }
 
     /** The day of an instant in UTC. */

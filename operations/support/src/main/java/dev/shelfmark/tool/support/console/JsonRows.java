@@ -18,7 +18,6 @@ final class JsonRows<R> implements RowWriter<R> {
     private final List<SerializedString> names;
     private final PrintWriter out;
     private final JsonGenerator json;
-    private final SerializerProvider values = Json.MAPPER.getSerializerProviderInstance();
     private String beforeRow = "[\n  ";
 
     JsonRows(List<Column<R>> columns, PrintWriter out) {
@@ -41,6 +40,8 @@ final class JsonRows<R> implements RowWriter<R> {
 
     @Override
     public void add(R row) {
+        // A provider is quick only for the types that the mapper had met when it was created.
+        SerializerProvider values = Json.MAPPER.getSerializerProviderInstance();
         try {
             json.writeRaw(beforeRow);
             beforeRow = ",\n  ";

@@ -87,6 +87,9 @@ public final class CatalogueReader {
      * partitions listed, to suggest the topic that was meant.
      */
     public void explainEmptyResult(PartitionFilter selection) {
+        if (selection.topic() == null && selection.partitions().isEmpty()) {
+            return;
+        }
         // An unreadable summary may be that of the wanted partition. The command's own listing reports it.
         List<UnreadableRow> unreadable = new ArrayList<>();
         CatalogueRows quiet = new CatalogueRows(listing(), this::countRequest, unreadable::add);

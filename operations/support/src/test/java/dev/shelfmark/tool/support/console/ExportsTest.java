@@ -39,6 +39,12 @@ final class ExportsTest {
     }
 
     @Test
+    void aTimeOnAWholeMinuteKeepsItsZerosAndNoneIsRoundedUp() {
+        assertThat(Formats.exact(Instant.EPOCH)).isEqualTo("1970-01-01T00:00:00.000Z");
+        assertThat(Formats.exact(Instant.EPOCH.minusNanos(1))).isEqualTo("1969-12-31T23:59:59.999Z");
+    }
+
+    @Test
     void aTimestampInMicrosecondsHasTheSameFormAsAnyOther() {
         List<Instant> times =
                 List.of(Instant.ofEpochMilli(1_700_000_000_000_000L), Instant.ofEpochMilli(Long.MIN_VALUE));
