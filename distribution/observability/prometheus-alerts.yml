@@ -223,7 +223,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Broker {{ $labels.broker }}: the catalogue does not answer"
-          description: "Nothing tiered can be read or uploaded. The broker's log names the reason after 'the catalogue is not ready'."
+          description: "Nothing tiered can be read or uploaded. The broker's log names the reason after 'the database cannot be reached' or 'the catalogue is not ready', whichever is later."
           runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/metrics.md#shelfmarknotready"
       - alert: ShelfmarkJournalNotWritable
         expr: shelfmark_journal_writable == 0

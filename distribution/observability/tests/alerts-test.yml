@@ -56,7 +56,7 @@ tests:
           - exp_labels: {severity: critical, broker: "1"}
             exp_annotations:
               summary: "Broker 1: the catalogue does not answer"
-              description: "Nothing tiered can be read or uploaded. The broker's log names the reason after 'the catalogue is not ready'."
+              description: "Nothing tiered can be read or uploaded. The broker's log names the reason after 'the database cannot be reached' or 'the catalogue is not ready', whichever is later."
               runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/metrics.md#shelfmarknotready"
   - name: a first outage of the database, and a later one
     interval: 15s
