@@ -119,7 +119,7 @@ final class LateEpochsCluster implements AutoCloseable {
         expireBefore780(expired);
 
         Broker late = brokers.cluster().broker(LATE);
-        late.kill();
+        killBetweenAttemptsToJoin(late, halfJoined);
         Files.move(outOfReach, objects);
         // Without its note, the half-joined replica is like one that was late before the plugin noted joins.
         Files.deleteIfExists(new StalledJoins(late).notes());
@@ -196,6 +196,17 @@ final class LateEpochsCluster implements AutoCloseable {
         eventually(
                 "the new replica's high watermark",
                 () -> assertThat(highWatermarks).content().contains(entry));
+    }
+
+    /** Each attempt replaces the replica's only segment, and a replica that restarts without one begins anew. */
+    private static void killBetweenAttemptsToJoin(Broker late, Log log) {
+        long joinsAt = log.topic().offsets(0).localStart();
+        eventually("the joining replica to have its segment", () -> {
+            late.resume();
+            late.pause();
+            assertThat(late.baseOffsets(log.topic().partition(0))).containsExactly(joinsAt);
+        });
+        late.kill();
     }
 
     private Log tiered(String name, int broker) {

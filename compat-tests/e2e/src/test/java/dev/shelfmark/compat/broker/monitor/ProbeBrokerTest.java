@@ -98,8 +98,10 @@ final class ProbeBrokerTest {
                 }
             }
             topic.awaitTiered(0);
-            Path object = Accidents.log(topic, 2);
-            long offset = Long.parseLong(Accidents.segment(topic, 2).split("-", 2)[0]);
+            // The ordinary probes walk through the log in random steps, and need at least five to get this far.
+            int lost = 9;
+            Path object = Accidents.log(topic, lost);
+            long offset = Long.parseLong(Accidents.segment(topic, lost).split("-", 2)[0]);
             Path copy = Files.move(object, directory.resolve("copy"));
             Kafka.answer(
                     cluster.admin()
