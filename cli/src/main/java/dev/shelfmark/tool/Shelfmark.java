@@ -140,9 +140,9 @@ public final class Shelfmark extends RootCommand {
                 .map(ServiceLoader.Provider::get)
                 .toList();
         StopSignal stop = new StopSignal(Duration.ofSeconds(30));
-        // Results are for programs too, so they must not depend on the locale.
         // System.out has so small a buffer that a long listing would spend much of its time on system calls.
         OutputStream results = new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), 1 << 18);
+        // Results are for programs too, so they must not depend on the locale.
         PrintWriter out = new PrintWriter(results, true, StandardCharsets.UTF_8);
         PrintWriter err = new PrintWriter(System.err, true, Charset.defaultCharset());
         // The launcher knows which of the two streams are terminals.

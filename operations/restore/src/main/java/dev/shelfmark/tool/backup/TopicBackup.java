@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.backup;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.tool.restore.files.SettingsBackup;
 import dev.shelfmark.tool.restore.files.SettingsBackup.Log;
@@ -11,8 +12,6 @@ import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.KafkaClients;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
-import dev.shelfmark.tool.support.kafka.OffsetKind;
-import dev.shelfmark.tool.support.kafka.TolerantLeaders;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,19 +19,20 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /** Reads the topics for a backup, with their settings, their offsets and the records of {@code --save-records}. */
 record TopicBackup(KafkaClients kafka, Brokers cluster, EarlierRuns earlier, Shortfalls shortfalls, Messages messages) {
@@ -58,29 +58,30 @@ record TopicBackup(KafkaClients kafka, Brokers cluster, EarlierRuns earlier, Sho
      * @param wait how long to wait for the open transactions in all of {@code withRecords} together
      */
     List<SettingsBackup.Topic> read(Set<String> withRecords, Duration wait) {
-        Set<String> names = new TreeSet<>(kafka.topics().keySet());
-        names.remove(MetadataTopic.NAME);
-        requireKnown(withRecords, names);
-        reportHidden(names);
-        List<TopicDescription> described = new ArrayList<>();
-        Iterables.partition(names, KafkaClients.PER_REQUEST).forEach(batch -> described.addAll(kafka.describe(batch)));
-        if (described.size() < names.size()) {
-            throw CommandException.kafka("topics are being created or deleted; try again", null);
+        Map<String, TopicListing> listed = new TreeMap<>(kafka.topics());
+        listed.remove(MetadataTopic.NAME);
+        requireKnown(withRecords, listed.keySet());
+        Map<String, TopicDescription> described = new HashMap<>();
+        for (List<String> batch : Iterables.partition(listed.keySet(), KafkaClients.PER_REQUEST)) {
+            kafka.describe(batch).forEach(topic -> described.put(topic.name(), topic));
         }
-        Function<String, TopicInfo> settings = kafka.settings(names);
-        Map<TopicPartition, Log> logs = logs(described, settings);
+        Function<String, TopicInfo> settings = kafka.settings(described.keySet());
+        LogOffsets logs = new LogOffsets(cluster, described.values(), settings);
+        // A topic that has been deleted meanwhile lacks settings or offsets, and would be taken for an outage.
+        Set<String> names = stillListed(listed);
+        reportHidden(names);
+        logs.reportUnanswered(names, shortfalls, messages);
         Deadline transactions = Deadline.in(wait);
         List<SettingsBackup.Topic> topics = new ArrayList<>();
-        for (TopicDescription topic : described) {
-            TopicInfo info = settings.apply(topic.name());
-            if (info.config().entries().isEmpty()) {
-                throw CommandException.kafka(
-                        "the topic " + topic.name() + " is being created or deleted; try again", null);
+        for (String name : names) {
+            TopicDescription topic = described.get(name);
+            TopicInfo info = settings.apply(name);
+            if (topic == null || info.config().entries().isEmpty()) {
+                throw CommandException.kafka("the topic " + name + " is being created or deleted; try again", null);
             }
             String id = topic.topicId().toString();
             List<Log> partitions = KafkaClients.partitions(topic).stream()
-                    .map(partition -> Succession.continued(
-                            earlier.log(id, partition.partition()), logs.getOrDefault(partition, Log.UNKNOWN)))
+                    .map(partition -> Succession.continued(earlier.log(id, partition.partition()), logs.of(partition)))
                     .toList();
             topics.add(new SettingsBackup.Topic(
                     topic.name(),
@@ -92,6 +93,13 @@ record TopicBackup(KafkaClients kafka, Brokers cluster, EarlierRuns earlier, Sho
                     withRecords.contains(topic.name()) ? records(topic, info, logs, transactions) : List.of()));
         }
         return topics;
+    }
+
+    /** Compares the ids, because a new topic may already have taken the name of a deleted one. */
+    private Set<String> stillListed(Map<String, TopicListing> before) {
+        Set<Uuid> ids =
+                kafka.topics().values().stream().map(TopicListing::topicId).collect(Collectors.toSet());
+        return Maps.filterValues(before, topic -> ids.contains(topic.topicId())).keySet();
     }
 
     /** A missing topic whose records were saved is no typo, but a loss that {@link Succession} reports. */
@@ -135,52 +143,8 @@ record TopicBackup(KafkaClients kafka, Brokers cluster, EarlierRuns earlier, Sho
         }
     }
 
-    /** Does without some offsets rather than fail, because a cluster in trouble needs its backup most. */
-    private Map<TopicPartition, Log> logs(List<TopicDescription> topics, Function<String, TopicInfo> settings) {
-        TolerantLeaders leaders = new TolerantLeaders(cluster);
-        Set<TopicPartition> partitions = topics.stream()
-                .flatMap(topic -> KafkaClients.partitions(topic).stream())
-                .collect(Collectors.toSet());
-        Map<TopicPartition, Long> starts = leaders.logStarts(partitions);
-        var ranges = leaders.logRanges(partitions);
-        Map<TopicPartition, Long> tieredEnds = tieredEnds(partitions.stream()
-                .filter(partition -> settings.apply(partition.topic()).tiered() && !leaders.isUnanswered(partition))
-                .collect(Collectors.toSet()));
-        Map<TopicPartition, Log> logs = new HashMap<>();
-        // A known start is kept even if the end is unknown, or a restore would bring back records that were deleted.
-        ranges.forEach((partition, range) -> logs.put(
-                partition,
-                range.start() < 0
-                        ? Log.withoutEnd(Math.max(0, starts.getOrDefault(partition, 0L)))
-                        : new Log(range.start(), range.end(), tieredEnds.getOrDefault(partition, -1L))));
-        Predicate<TopicPartition> hasStart = partition -> starts.getOrDefault(partition, -1L) >= 0;
-        leaders.explain(hasStart).forEach(why -> messages.warning("the backup lacks offsets of " + why));
-        leaders.explain(hasStart.negate())
-                .forEach(why -> shortfalls.outages().add("the backup lacks the log start offset of " + why));
-        return logs;
-    }
-
-    /** Whatever precedes the local log is tiered, and that is all that a new leader or one before Kafka 3.9 can tell. */
-    private Map<TopicPartition, Long> tieredEnds(Set<TopicPartition> partitions) {
-        Map<TopicPartition, Long> ends = new HashMap<>();
-        if (partitions.isEmpty()) {
-            return ends;
-        }
-        cluster.askLeaders(partitions, OffsetKind.LOCAL_START)
-                .forEach((partition, answer) -> ends.put(partition, answer.offset()));
-        try {
-            cluster.askLeaders(partitions, OffsetKind.LATEST_TIERED)
-                    .forEach((partition, answer) -> ends.merge(partition, answer.offset() + 1, Math::max));
-        } catch (CommandException e) {
-            if (!(e.getCause() instanceof UnsupportedVersionException)) {
-                throw e;
-            }
-        }
-        return ends;
-    }
-
     private List<SettingsBackup.SavedRecord> records(
-            TopicDescription topic, TopicInfo info, Map<TopicPartition, Log> logs, Deadline transactions) {
+            TopicDescription topic, TopicInfo info, LogOffsets logs, Deadline transactions) {
         if (!info.cleanupPolicy().contains(TopicConfig.CLEANUP_POLICY_COMPACT)) {
             throw CommandException.usage("--save-records: the topic " + topic.name()
                     + " is not compacted, but only the latest record for each key would be saved. Enable"
@@ -207,12 +171,11 @@ record TopicBackup(KafkaClients kafka, Brokers cluster, EarlierRuns earlier, Sho
     }
 
     private List<SettingsBackup.SavedRecord> currentRecords(
-            TopicDescription topic, Map<TopicPartition, Log> logs, Deadline transactions) {
+            TopicDescription topic, LogOffsets logs, Deadline transactions) {
         // Only the transactions that began before these ends count, or a busy topic would never be complete.
         Map<TopicPartition, Long> ends = KafkaClients.partitions(topic).stream()
                 .collect(Collectors.toMap(
-                        partition -> partition,
-                        partition -> logs.getOrDefault(partition, Log.UNKNOWN).end()));
+                        partition -> partition, partition -> logs.of(partition).end()));
         CommittedRecords committed = new CommittedRecords(kafka, topic.name());
         committed.awaitTransactions(ends, transactions, messages).forEach((partition, stableEnd) -> {
             String lack = "the backup lacks the records of " + partition + " from offset " + stableEnd

@@ -99,6 +99,54 @@ final class BackupSettingsCommandTest {
     }
 
     @Test
+    void aTopicThatIsDeletedBeforeItsOffsetsAreReadIsLeftOut() {
+        saveASecondTopic();
+        shell.brokers.leaderless.add("scratch");
+        whenSettingsAreRead(() -> broker.leaders.remove("scratch"));
+
+        assertThat(backUp().exits(0).warnings()).isEmpty();
+
+        assertThat(read(file).topics()).extracting(SettingsBackup.Topic::name).containsExactly("orders");
+    }
+
+    @Test
+    void aTopicThatCannotBeDescribedIsLeftOutOnlyIfItIsNoLongerListed() {
+        saveASecondTopic();
+        broker.topicErrors.put("scratch", Errors.UNKNOWN_TOPIC_OR_PARTITION);
+        assertThat(backUp().exits(4).err()).contains("scratch is being created or deleted");
+        assertThat(read(file).topics()).hasSize(2);
+        whenSettingsAreRead(() -> broker.leaders.remove("scratch"));
+
+        backUp().exits(0);
+
+        assertThat(read(file).topics()).extracting(SettingsBackup.Topic::name).containsExactly("orders");
+    }
+
+    @Test
+    void aTopicThatIsHiddenDuringTheRunIsNotTakenForDeleted() {
+        saveASecondTopic();
+        whenSettingsAreRead(() -> broker.hidden.add("scratch"));
+
+        assertThat(backUp().exits(1).warnings()).singleElement().asString().contains("describe the topics scratch");
+
+        assertThat(read(file).topics()).hasSize(2);
+    }
+
+    private void saveASecondTopic() {
+        broker.leaders.put("scratch", List.of(1));
+        shell.brokers.logRanges.put(new TopicPartition("scratch", 0), new LogRange(0, 0, 10));
+        backUp().exits(0);
+    }
+
+    private void whenSettingsAreRead(Runnable change) {
+        broker.onRequest = request -> {
+            if (request == ApiKeys.DESCRIBE_CONFIGS) {
+                change.run();
+            }
+        };
+    }
+
+    @Test
     void aFirstBackupIsWrittenDuringAnOutageAndSaysWhatItLacks() {
         loseGroups();
 
