@@ -39,16 +39,25 @@ final class EarlierRuns {
     }
 
     /**
-     * Returns the offsets that a log has reached. Those from before it was emptied would hide its new records. One emptied
-     * log casts doubt on all, because a disk holds many, and a busy one may already have grown past its saved end.
+     * Completes the topics' offsets with those that their logs had reached, unless a log was emptied, because its old
+     * offsets would hide its new records. One emptied log casts doubt on all, because a disk holds many, and a busy one may
+     * already have grown past its saved end.
      */
-    Log log(String topicId, int partition) {
-        return refusal.filter(Refusal::hasEmptiedLogs).isPresent()
-                ? Log.UNKNOWN
-                : versionsOf(topicId)
-                        .map(topic -> Succession.logOf(topic, partition))
-                        .reduce(Succession::continued)
-                        .orElse(Log.UNKNOWN);
+    List<Topic> continued(List<Topic> current) {
+        boolean isInDoubt = hasEmptiedLogs(current);
+        return current.stream()
+                .map(topic -> topic.withPartitions(numbers(topic)
+                        .mapToObj(number -> Succession.continued(
+                                isInDoubt ? Log.UNKNOWN : log(topic, number), Succession.logOf(topic, number)))
+                        .toList()))
+                .toList();
+    }
+
+    private Log log(Topic topic, int partition) {
+        return versionsOf(topic.id())
+                .map(version -> Succession.logOf(version, partition))
+                .reduce(Succession::continued)
+                .orElse(Log.UNKNOWN);
     }
 
     /** Returns what later runs must know of a refused backup; empty if it shows nothing new. */
@@ -57,14 +66,22 @@ final class EarlierRuns {
             return Optional.empty();
         }
         Refusal first = refusal.orElse(new Refusal(JsonFile.VERSION, refused.takenAtMs(), fading, false));
-        boolean hasEmptiedLogs =
-                first.hasEmptiedLogs() || refused.topics().stream().anyMatch(this::hasEmptiedLog);
-        return Optional.of(new Refusal(JsonFile.VERSION, first.atMs(), first.losses(), hasEmptiedLogs));
+        return Optional.of(
+                new Refusal(JsonFile.VERSION, first.atMs(), first.losses(), hasEmptiedLogs(refused.topics())));
+    }
+
+    private boolean hasEmptiedLogs(List<Topic> current) {
+        return refusal.filter(Refusal::hasEmptiedLogs).isPresent()
+                || current.stream().anyMatch(this::hasEmptiedLog);
     }
 
     private boolean hasEmptiedLog(Topic topic) {
-        return IntStream.range(0, topic.partitions().size())
-                .anyMatch(number -> Succession.wasEmptied(log(topic.id(), number), Succession.logOf(topic, number)));
+        return numbers(topic)
+                .anyMatch(number -> Succession.wasEmptied(log(topic, number), Succession.logOf(topic, number)));
+    }
+
+    private static IntStream numbers(Topic topic) {
+        return IntStream.range(0, topic.partitions().size());
     }
 
     /** Returns the newest saved records of a topic. */

@@ -68,6 +68,11 @@ final class LogOffsets {
                 : new Log(range.start(), range.end(), tieredEnds.getOrDefault(partition, -1L));
     }
 
+    /** Whether the leaders have told every offset of this topic. */
+    boolean isComplete(TopicDescription topic) {
+        return KafkaClients.partitions(topic).stream().noneMatch(leaders::isUnanswered);
+    }
+
     /** Says which offsets of these topics are unknown. Only an unknown start makes the backup incomplete. */
     void reportUnanswered(Set<String> topics, Shortfalls shortfalls, Messages messages) {
         Predicate<TopicPartition> isSaved = partition -> topics.contains(partition.topic());

@@ -1,10 +1,8 @@
 package dev.shelfmark.tool.backup;
 
 import com.google.common.collect.Iterables;
-import com.google.common.collect.Maps;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.tool.restore.files.SettingsBackup;
-import dev.shelfmark.tool.restore.files.SettingsBackup.Log;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -19,9 +17,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Config;
@@ -29,7 +27,6 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -58,7 +55,7 @@ record TopicBackup(KafkaClients kafka, Brokers cluster, EarlierRuns earlier, Sho
      * @param wait how long to wait for the open transactions in all of {@code withRecords} together
      */
     List<SettingsBackup.Topic> read(Set<String> withRecords, Duration wait) {
-        Map<String, TopicListing> listed = new TreeMap<>(kafka.topics());
+        Map<String, TopicListing> listed = new HashMap<>(kafka.topics());
         listed.remove(MetadataTopic.NAME);
         requireKnown(withRecords, listed.keySet());
         Map<String, TopicDescription> described = new HashMap<>();
@@ -67,8 +64,10 @@ record TopicBackup(KafkaClients kafka, Brokers cluster, EarlierRuns earlier, Sho
         }
         Function<String, TopicInfo> settings = kafka.settings(described.keySet());
         LogOffsets logs = new LogOffsets(cluster, described.values(), settings);
-        // A topic that has been deleted meanwhile lacks settings or offsets, and would be taken for an outage.
-        Set<String> names = stillListed(listed);
+        Set<String> names = withoutDeleted(listed, name -> {
+            TopicDescription topic = described.get(name);
+            return topic != null && hasSettings(settings.apply(name)) && logs.isComplete(topic);
+        });
         reportHidden(names);
         logs.reportUnanswered(names, shortfalls, messages);
         Deadline transactions = Deadline.in(wait);
@@ -76,30 +75,40 @@ record TopicBackup(KafkaClients kafka, Brokers cluster, EarlierRuns earlier, Sho
         for (String name : names) {
             TopicDescription topic = described.get(name);
             TopicInfo info = settings.apply(name);
-            if (topic == null || info.config().entries().isEmpty()) {
+            if (topic == null || !hasSettings(info)) {
                 throw CommandException.kafka("the topic " + name + " is being created or deleted; try again", null);
             }
-            String id = topic.topicId().toString();
-            List<Log> partitions = KafkaClients.partitions(topic).stream()
-                    .map(partition -> Succession.continued(earlier.log(id, partition.partition()), logs.of(partition)))
-                    .toList();
             topics.add(new SettingsBackup.Topic(
                     topic.name(),
-                    id,
+                    topic.topicId().toString(),
                     replicationFactor(topic),
                     settings(info.config()),
                     inherited(info.config()),
-                    partitions,
+                    KafkaClients.partitions(topic).stream().map(logs::of).toList(),
                     withRecords.contains(topic.name()) ? records(topic, info, logs, transactions) : List.of()));
         }
-        return topics;
+        return earlier.continued(topics);
     }
 
-    /** Compares the ids, because a new topic may already have taken the name of a deleted one. */
-    private Set<String> stillListed(Map<String, TopicListing> before) {
-        Set<Uuid> ids =
-                kafka.topics().values().stream().map(TopicListing::topicId).collect(Collectors.toSet());
-        return Maps.filterValues(before, topic -> ids.contains(topic.topicId())).keySet();
+    /**
+     * Leaves out the topics that were deleted while we read them, because their missing offsets would be taken for an
+     * outage, and those of a new topic with the same name for a loss. A topic that was read whole stays even if it is no
+     * longer listed, because the list may come from a broker with outdated metadata.
+     */
+    private Set<String> withoutDeleted(Map<String, TopicListing> before, Predicate<String> wasReadWhole) {
+        Map<String, TopicListing> now = kafka.topics();
+        Set<String> names = new TreeSet<>();
+        before.forEach((name, earlierListing) -> {
+            TopicListing listing = now.get(name);
+            if (listing == null ? wasReadWhole.test(name) : listing.topicId().equals(earlierListing.topicId())) {
+                names.add(name);
+            }
+        });
+        return names;
+    }
+
+    private static boolean hasSettings(TopicInfo topic) {
+        return !topic.config().entries().isEmpty();
     }
 
     /** A missing topic whose records were saved is no typo, but a loss that {@link Succession} reports. */

@@ -125,11 +125,23 @@ final class BackupSettingsCommandTest {
     @Test
     void aTopicThatIsHiddenDuringTheRunIsNotTakenForDeleted() {
         saveASecondTopic();
+        shell.brokers.leaderless.add("scratch");
         whenSettingsAreRead(() -> broker.hidden.add("scratch"));
 
         assertThat(backUp().exits(1).warnings()).singleElement().asString().contains("describe the topics scratch");
 
         assertThat(read(file).topics()).hasSize(2);
+    }
+
+    /** A broker with outdated metadata may have answered the second listing. */
+    @Test
+    void aTopicThatWasReadWholeIsSavedAlthoughItIsNoLongerListed() {
+        saveASecondTopic();
+        whenSettingsAreRead(() -> broker.leaders.remove("scratch"));
+
+        backUp().exits(0);
+
+        assertThat(read(file).topics()).extracting(SettingsBackup.Topic::name).containsExactly("orders", "scratch");
     }
 
     private void saveASecondTopic() {
@@ -271,6 +283,21 @@ final class BackupSettingsCommandTest {
 
         assertThat(read(file).topics().get(0).partitions())
                 .containsExactly(new SettingsBackup.Log(0, 300), new SettingsBackup.Log(0, 210));
+    }
+
+    @Test
+    void theRunThatAcceptsALossMayBeTheFirstToSeeAnEmptiedLog() {
+        TopicPartition busy = new TopicPartition("orders", 1);
+        broker.leaders.put("orders", List.of(1, 1));
+        shell.brokers.logRanges.put(busy, new LogRange(150, 0, 200));
+        backUp().exits(0);
+        shell.brokers.logRanges.put(ORDERS, new LogRange(0, 0, 10));
+        shell.brokers.logRanges.put(busy, new LogRange(0, 0, 300));
+
+        backUp("--accept-loss").exits(0);
+
+        assertThat(read(file).topics().get(0).partitions())
+                .containsExactly(new SettingsBackup.Log(0, 10), new SettingsBackup.Log(0, 300));
     }
 
     private void refuseAShrunkLogBesideOneAtZero() throws IOException {

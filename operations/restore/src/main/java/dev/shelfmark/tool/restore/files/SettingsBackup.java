@@ -78,7 +78,12 @@ public record SettingsBackup(
             Map<String, String> config,
             Set<String> inherited,
             List<Log> partitions,
-            List<SavedRecord> records) {}
+            List<SavedRecord> records) {
+
+        public Topic withPartitions(List<Log> logs) {
+            return new Topic(name, id, replicationFactor, config, inherited, logs, records);
+        }
+    }
 
     /**
      * A record of a compacted topic.
