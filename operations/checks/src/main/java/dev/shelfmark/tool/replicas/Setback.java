@@ -108,8 +108,8 @@ record Setback(PartitionReplicas partition, String cause, List<String> steps) {
                 replica + what + " within " + Formats.duration(NewReplicas.STALL.toMillis()) + removed,
                 List.of(
                         "Search that broker's log for 'Error building remote log auxiliary state', which has the cause.",
-                        "Correct it. Restart the broker only if 'shelfmark replicas' lists no late replica that is in"
-                                + " sync.",
+                        "Correct it. Before you restart the broker, make sure that it leads no partition for which"
+                                + " 'shelfmark replicas' lists a late replica that is in sync.",
                         "Run the cure again, which adds the replica back. Until then, stop no other broker."));
     }
 

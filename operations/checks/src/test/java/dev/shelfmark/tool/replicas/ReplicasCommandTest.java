@@ -265,6 +265,27 @@ final class ReplicasCommandTest {
         assertThat(kafka.assignment(ORDERS).inSync()).containsExactlyInAnyOrder(1, 2);
     }
 
+    /** The second late replica stays in sync until the first broker is corrected, so it must not forbid that restart. */
+    @Test
+    void twoBrokersWithoutTheBucketAreRestartedOneAfterTheOther() {
+        replicas.assign(ORDERS, 1, 2, 3);
+        for (int broker : List.of(2, 3)) {
+            replicas.makeLate(ORDERS, broker);
+            kafka.stalling.add(broker);
+        }
+
+        for (Integer broker : List.of(2, 3)) {
+            assertThat(cure().exits(1).err())
+                    .contains("the new replica on broker " + broker)
+                    .containsIgnoringWhitespaces("make sure that it leads no partition");
+            assertThat(kafka.assignment(ORDERS).leader()).isEqualTo(1);
+            kafka.stalling.remove(broker);
+        }
+
+        cure().exits(0);
+        assertThat(replicasOf(ORDERS)).containsExactly(1, 2, 3).allMatch(this::isWhole);
+    }
+
     /** Kafka counts an offset's retention from its last commit. */
     @Test
     void eachCureCommitsTheSavedAssignmentAnew() {
