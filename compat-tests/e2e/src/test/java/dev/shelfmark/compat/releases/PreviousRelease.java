@@ -19,9 +19,9 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 /** The plugin and the command of the previous release. They are built from the repository's history once, and kept in {@code target}. */
 final class PreviousRelease {
 
-    static final String VERSION = "0.9.10";
+    static final String VERSION = "0.10.0";
 
-    private static final String COMMIT = "1a11a83041f4158d9e41e3143ad2d1c65a279ba8";
+    private static final String COMMIT = "a6b79e2f584b5abd4628d0d97d191ca9195ba471";
     private static final Path SOURCES = Path.of("target/releases", VERSION).toAbsolutePath();
     private static final Duration BUILD_LIMIT = Duration.ofMinutes(15);
 
@@ -43,9 +43,9 @@ final class PreviousRelease {
         return SOURCES.resolve(store + "-store/target/shelfmark-" + store + "-" + VERSION);
     }
 
-    /** Returns a catalogue that the release has written, with one more cluster. */
+    /** Returns a catalogue in the release's format, with one more cluster. */
     static CatalogueServer catalogue(String store, String clusterId, Path scratch) throws Exception {
-        Path recording = Releases.DIRECTORY.resolve(VERSION).resolve(store);
+        Path recording = Releases.newest(store);
         CatalogueServer catalogue = UpgradeTest.emptyServer(recording, scratch);
         Dumps.load(recording, catalogue);
         // The recording has no privileges.

@@ -3,8 +3,11 @@ package dev.shelfmark.compat.releases;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.lang.module.ModuleDescriptor;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -29,6 +32,14 @@ public final class Releases {
             assertThat(found).as("the recordings of " + name).isNotEmpty();
             return found;
         }
+    }
+
+    /** Returns the newest recording of this name, which also holds for the releases after the one that made it. */
+    static Path newest(String name) throws IOException {
+        return Collections.max(
+                recorded(name),
+                Comparator.comparing(recording -> ModuleDescriptor.Version.parse(
+                        DIRECTORY.relativize(recording).getName(0).toString())));
     }
 
     /** Creates and returns the directory of the release that {@code -Dshelfmark.record=VERSION} names. */
