@@ -68,7 +68,7 @@ final class History {
     /** After these a journal may lack what its broker has acknowledged, and only Kafka's files show that. */
     private static final Set<Fault> OUTDATE_A_JOURNAL = EnumSet.range(Fault.DISK_HANGS, Fault.JOURNAL_IS_SET_BACK);
 
-    /** Kafka's files cannot show what is lost below an offset that was tiered before: see docs/reference/limits.md. */
+    /** Kafka's files cannot show what is lost below an offset that was tiered before: see docs/design/failovers.md. */
     private static final Set<Fault> LOWER_OFFSETS = EnumSet.range(Fault.UNCLEAN_ELECTION, Fault.OPERATOR_REPAIRS);
 
     /** Each history draws its faults from one of these lists. */
