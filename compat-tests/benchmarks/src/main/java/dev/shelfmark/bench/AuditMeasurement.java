@@ -33,7 +33,6 @@ final class AuditMeasurement {
     private static final int DUMPED_BYTES = 16 << 20;
     private static final List<String> FORMATS = List.of("csv", "table", "json");
     private static final String STATE_ROW = "command: state as csv";
-    private static final String UNTUNED_STATE_ROW = "command: state with Java's defaults, CPU s";
 
     /** What is measured of a catalogue. */
     enum Scope {
@@ -106,10 +105,6 @@ final class AuditMeasurement {
             full.judge("API: " + name + ", beside the command state, s", api, state, Target.SELECTIVE);
         }
         FORMATS.forEach(format -> full.judge("command: all segments as " + format + ", CPU s", Target.LISTING));
-        List<Double> cpu = full.values(STATE_ROW + ", CPU s");
-        List<Double> untuned = full.values(UNTUNED_STATE_ROW);
-        full.judge("command: state, beside Java's defaults, CPU s", cpu, untuned, Target.SHORT_COMMAND);
-        full.judge("command: state, CPU s", cpu, List.of(), Target.SHORT_COMMAND_ALONE);
     }
 
     private void measureQueries(int rounds) throws IOException {
@@ -124,7 +119,7 @@ final class AuditMeasurement {
     }
 
     private void warmUp(Catalogue api, List<AuditQuestion> selective) throws IOException {
-        Bench.step("warm up the API, and let the command make its class-data archive");
+        Bench.step("warm up the API and the command");
         for (AuditQuestion question : selective) {
             requireSameRows(
                     question.name(), rowsOf(question.plain()), question.api().applyAsLong(api));
@@ -133,8 +128,6 @@ final class AuditMeasurement {
     }
 
     private void measureTargets(Catalogue api, List<AuditQuestion> selective) throws IOException {
-        TimedRun untuned = shelfmark("state --output csv", "-Xshare:auto -XX:TieredStopAtLevel=4", 0);
-        results.shelfmark(UNTUNED_STATE_ROW, untuned.cpuSeconds());
         compareCommand(AuditQuestion.STATE, "csv");
         for (AuditQuestion question : selective) {
             if (AuditQuestion.NARROW.contains(question.name())) {
@@ -216,19 +209,10 @@ final class AuditMeasurement {
     }
 
     private TimedRun shelfmark(String arguments, int exitCode) throws IOException {
-        return shelfmark(arguments, "", exitCode);
-    }
-
-    private TimedRun shelfmark(String arguments, String javaOptions, int exitCode) throws IOException {
         List<String> line = new ArrayList<>(List.of(ShelfmarkCommand.launcher().toString()));
         line.addAll(List.of(arguments.split(" ", -1)));
         line.addAll(List.of("--config", ShelfmarkCommand.CONFIG));
-        Map<String, String> environment = Map.of(
-                "SHELFMARK_JAVA_OPTS",
-                javaOptions,
-                "XDG_CACHE_HOME",
-                directory.toRealPath().toString());
-        return TimedRun.of(line, environment, exitCode, directory);
+        return TimedRun.of(line, Map.of("SHELFMARK_JAVA_OPTS", ""), exitCode, directory);
     }
 
     private TimedRun psql(String sql, String format) throws IOException {

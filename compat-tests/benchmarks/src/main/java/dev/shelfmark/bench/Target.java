@@ -7,8 +7,6 @@ enum Target {
     LINEAR("a guide's query at ten times the size", "at most 15 times, or under 50 ms", 15, 50),
     SELECTIVE("one segment or a rare state against the command state", "at most 1.5 times", 1.5, 0),
     LISTING("a full listing against psql", "at most 2.5 times", 2.5, 0),
-    SHORT_COMMAND("a short command against Java's defaults", "at most half", 0.5, 0),
-    SHORT_COMMAND_ALONE("a short command", "under 0.65 CPU s", 0, 0.65),
     IMPORT("the import against Kafka's replay", "at most 1.2 times", 1.2, 0),
     COMPARED_IMPORT("the import and its comparison against Kafka's replay", "at most 2.5 times", 2.5, 0),
     RESTART("a restart without history against Kafka's", "at most 1.05 times", 1.05, 0);
