@@ -43,7 +43,7 @@ final class EarlyExpiry {
      * @param ignored segments that are about to be retired
      * @param otherCure a way out that comes before raising the limit, as a clause that can be followed by "or"
      */
-    List<Hazard> find(
+    List<Obstacle> find(
             List<Overlap> overlaps, Set<SegmentRecord> ignored, Map<Uuid, TopicInfo> topics, String otherCure) {
         List<Overlap> limited = overlaps.stream()
                 .map(overlap -> overlap.keeping(row -> !ignored.contains(row)))
@@ -106,13 +106,13 @@ final class EarlyExpiry {
         return Math.max(0, log.bytes() - alsoTiered);
     }
 
-    private Hazard loss(Need need, String otherCure) {
-        return new Hazard(
+    private Obstacle loss(Need need, String otherCure) {
+        return Obstacle.error(
                 Obstacle.Kind.SECOND_COPIES,
                 "without the plugin, Kafka would count " + Formats.bytes(need.countedTwice) + " of second copies in "
                         + need.partition.topicPartition() + " towards retention.bytes, and delete the oldest records",
-                otherCure + ", or raise the limit until today's segments have expired. " + TopicRules.MANAGED_TOPICS
+                List.of(otherCure + ", or raise the limit until today's segments have expired. " + TopicRules.MANAGED_TOPICS
                         + ":\nkafka-configs.sh " + run.options.brokers.forKafkasTools() + " --alter --topic "
-                        + need.partition.topic() + " --add-config retention.bytes=" + need.limit);
+                        + need.partition.topic() + " --add-config retention.bytes=" + need.limit));
     }
 }

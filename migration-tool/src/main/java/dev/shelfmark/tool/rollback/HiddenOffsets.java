@@ -18,7 +18,7 @@ final class HiddenOffsets {
 
     private HiddenOffsets() {}
 
-    static Optional<Hazard> find(Brokers kafka, List<ReadHole> holes, String cure) {
+    static Optional<Obstacle> find(Brokers kafka, List<ReadHole> holes, String cure) {
         Map<TopicPartition, Set<Integer>> epochs = new HashMap<>();
         for (ReadHole hole : holes) {
             // An epoch starts where the previous one ends.
@@ -41,10 +41,10 @@ final class HiddenOffsets {
         if (hidden.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(new Hazard(
+        return Optional.of(Obstacle.error(
                 Obstacle.Kind.HIDDEN_OFFSETS,
                 "Kafka's own manager would not find offsets " + Obstacles.some(hidden)
                         + ", because a segment that finished later hides them, so consumers would skip records",
-                cure));
+                List.of(cure)));
     }
 }

@@ -28,12 +28,12 @@ final class LossCheck {
     static final String OPTION = "--accept-data-loss";
 
     /** What the catalogue's segments say before the export, if the retirement is carried out. */
-    record Forecast(List<Hazard> losses, CopyRetirement retirement) {}
+    record Forecast(List<Obstacle> losses, CopyRetirement retirement) {}
 
     private final Migration run;
     private final Optional<BucketOptions> bucket;
     private final boolean isAccepted;
-    private final Set<Hazard> told = new HashSet<>();
+    private final Set<Obstacle> told = new HashSet<>();
 
     LossCheck(Migration run, Optional<BucketOptions> bucket, boolean isAccepted) {
         this.run = run;
@@ -47,7 +47,7 @@ final class LossCheck {
     }
 
     /** Judges a copy of the metadata topic, whose second copies only the plugin still hides from retention. */
-    List<Hazard> beforeRemoval(TopicCopy topic) {
+    List<Obstacle> beforeRemoval(TopicCopy topic) {
         String raised = "Add " + OPTION + " if you have already raised the limit for these second copies";
         topic.catchUp();
         return forecast(topic.store(), topic::catchUp, Optional.empty(), raised).losses();
@@ -73,7 +73,7 @@ final class LossCheck {
             search.add(partition, segments);
         });
 
-        List<Hazard> found = new ArrayList<>();
+        List<Obstacle> found = new ArrayList<>();
         hiddenTopics(all, topics).ifPresent(found::add);
         // By default, that is four of Kafka's retention cycles.
         revived.await(isAccepted ? Duration.ZERO : run.options.deadline().multipliedBy(2), catchUp)
@@ -89,7 +89,7 @@ final class LossCheck {
         return topic != null && topic.tiered();
     }
 
-    private Optional<Hazard> hiddenTopics(List<TopicIdPartition> partitions, Map<Uuid, TopicInfo> topics) {
+    private Optional<Obstacle> hiddenTopics(List<TopicIdPartition> partitions, Map<Uuid, TopicInfo> topics) {
         Map<Uuid, String> unlisted = new HashMap<>();
         partitions.forEach(partition -> unlisted.put(partition.topicId(), partition.topic()));
         unlisted.keySet().removeAll(topics.keySet());
@@ -104,12 +104,12 @@ final class LossCheck {
         });
         return hidden.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Hazard(
+                : Optional.of(Obstacle.error(
                         Obstacle.Kind.HIDDEN_TOPICS,
                         "this login may not describe " + Obstacles.some(hidden)
                                 + ", so it is unknown whether Kafka's own manager would keep their tiered records",
                         "If these topics were deleted, add " + OPTION
-                                + ". Otherwise, use a login that may describe them. " + Acls.ADVICE + "."));
+                                + ". Otherwise, use a login that may describe them. " + Acls.ADVICE));
     }
 
     /**
@@ -119,7 +119,7 @@ final class LossCheck {
      */
     void requireSafeExport(OverlapSearch search, List<ReadHole> holes) {
         Map<Uuid, TopicInfo> topics = run.kafka.topics();
-        List<Hazard> found = new ArrayList<>(new EarlyExpiry(run, new CountedSegments(run, run.store))
+        List<Obstacle> found = new ArrayList<>(new EarlyExpiry(run, new CountedSegments(run, run.store))
                 .find(search.finish(run.kafka), Set.of(), topics, retirementAdvice()));
         HiddenOffsets.find(
                         run.kafka,
@@ -139,14 +139,14 @@ final class LossCheck {
     }
 
     /** Returns a loss as an error, or as a warning if the operator has accepted it. */
-    Obstacle asObstacle(Hazard loss) {
+    Obstacle asObstacle(Obstacle loss) {
         return isAccepted
                 ? Obstacle.warning(loss.kind(), loss.problem(), "You have accepted this with " + OPTION)
-                : loss.asError();
+                : loss;
     }
 
     /** Fails if there is a loss. If the operator has accepted losses, prints each one once. */
-    void require(List<Hazard> losses) {
+    void require(List<Obstacle> losses) {
         if (isAccepted || losses.isEmpty()) {
             losses.stream()
                     .filter(told::add)
@@ -154,11 +154,12 @@ final class LossCheck {
             return;
         }
         run.progress.note("in an emergency, " + OPTION + " continues in spite of what follows");
+        List<String> steps = losses.stream().flatMap(loss -> loss.steps().stream()).distinct().toList();
         if (losses.size() == 1) {
-            throw CommandException.refused(losses.get(0).problem()).withSteps(Hazard.cures(losses));
+            throw CommandException.refused(losses.get(0).problem()).withSteps(steps);
         }
         losses.forEach(loss -> run.progress.line("error: " + loss.problem()));
         throw CommandException.refused("Kafka's own manager would lose records, as the errors above explain")
-                .withSteps(Hazard.cures(losses));
+                .withSteps(steps);
     }
 }

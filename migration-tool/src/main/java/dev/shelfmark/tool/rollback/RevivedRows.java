@@ -57,7 +57,7 @@ final class RevivedRows {
      *
      * @param catchUp runs before each look, because a copy of the metadata topic does not see new deletions by itself
      */
-    Optional<Hazard> await(Duration patience, Runnable catchUp) {
+    Optional<Obstacle> await(Duration patience, Runnable catchUp) {
         Deadline deadline = Deadline.in(patience);
         if (!expired.isEmpty() && !deadline.passed()) {
             run.progress.line("waiting: brokers have yet to delete " + describe());
@@ -79,12 +79,12 @@ final class RevivedRows {
         if (expired.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(new Hazard(
+        return Optional.of(Obstacle.error(
                 Obstacle.Kind.EXPIRED_ROWS,
                 "brokers have not deleted " + describe() + ". Without the plugin, Kafka would count them towards"
                         + " retention.bytes, and delete live records",
                 "After a database backup was restored, wait until the brokers have caught up. Otherwise, run"
-                        + " 'shelfmark check' to see why deletions fail."));
+                        + " 'shelfmark check' to see why deletions fail"));
     }
 
     private String describe() {

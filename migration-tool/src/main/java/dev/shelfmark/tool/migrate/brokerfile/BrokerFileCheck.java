@@ -7,6 +7,7 @@ import dev.shelfmark.tool.migrate.run.Migration;
 import dev.shelfmark.tool.migrate.shared.BrokerInstructions;
 import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.tool.migrate.strimzi.ManifestChange;
+import dev.shelfmark.tool.support.console.EscapingWriter;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,7 +63,8 @@ public final class BrokerFileCheck {
         String path = Files.isRegularFile(file.path())
                 ? file.path().toAbsolutePath().toString()
                 : BrokerInstructions.USUAL_FILE;
-        return file.notTried(
-                problem, "Before you restart a broker, run this on its machine: " + BrokerInstructions.check(path));
+        String step = "Before you restart a broker, run this on its machine:\n"
+                + EscapingWriter.oneLine(BrokerInstructions.check(path));
+        return Obstacle.error(Obstacle.Kind.NOT_TRIED, file + ": " + problem, List.of(step)).asWarning();
     }
 }

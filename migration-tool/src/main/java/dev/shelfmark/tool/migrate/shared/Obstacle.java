@@ -1,16 +1,20 @@
 package dev.shelfmark.tool.migrate.shared;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.shelfmark.tool.support.console.EscapingWriter;
 import dev.shelfmark.tool.support.failure.CommandException;
+import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * A problem that prevents a migration or a rollback, or that the operator should know about beforehand.
  *
  * @param problem the facts, without a full stop
- * @param cure what the operator should do, as sentences without the final full stop. For {@code NOT_TRIED}, they
- *     may end with a colon and a {@code sudo} command
+ * @param steps what the operator should do, in the form that {@link CommandException#withSteps} takes: whole sentences,
+ *     which may end in a line break and a command
  */
-public record Obstacle(Kind kind, Severity severity, String problem, String cure) {
+public record Obstacle(Kind kind, Severity severity, String problem, @JsonIgnore List<String> steps) {
 
     /** Whether the command can continue. */
     public enum Severity {
@@ -58,25 +62,43 @@ public record Obstacle(Kind kind, Severity severity, String problem, String cure
         WRONG_STATE
     }
 
+    public static Obstacle error(Kind kind, String problem, List<String> steps) {
+        return new Obstacle(kind, Severity.ERROR, problem, steps);
+    }
+
+    /**
+     * Returns an error whose cure is a single step without a command.
+     *
+     * @param cure sentences without the final full stop. They may quote a broker, whose line breaks must not begin a command
+     */
     public static Obstacle error(Kind kind, String problem, String cure) {
-        return new Obstacle(kind, Severity.ERROR, problem, cure);
+        return error(kind, problem, List.of(EscapingWriter.oneLine(cure) + "."));
     }
 
     public static Obstacle warning(Kind kind, String problem, String cure) {
-        return new Obstacle(kind, Severity.WARNING, problem, cure);
+        return error(kind, problem, cure).asWarning();
     }
 
     public boolean blocks() {
         return severity == Severity.ERROR;
     }
 
+    /** Returns the steps on one line, with their commands in quotes, and without the final full stop. */
+    @JsonProperty
+    public String cure() {
+        String all = steps.stream()
+                .map(step -> step.contains("\n") ? step.replace("\n", " '") + "'." : step)
+                .collect(Collectors.joining(" "));
+        return all.endsWith(".") ? all.substring(0, all.length() - 1) : all;
+    }
+
     /** Returns the problem and its cure on one line. */
     public String text() {
-        return problem + ". " + cure;
+        return problem + ". " + cure();
     }
 
     public Obstacle asWarning() {
-        return warning(kind, problem, cure);
+        return new Obstacle(kind, Severity.WARNING, problem, steps);
     }
 
     /**

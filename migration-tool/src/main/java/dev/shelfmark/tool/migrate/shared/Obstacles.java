@@ -25,21 +25,14 @@ public final class Obstacles {
     public static void print(List<Obstacle> obstacles, PrintWriter out) {
         for (Obstacle obstacle : errorsFirst(obstacles)) {
             String label = obstacle.blocks() ? "error    " : "warning  ";
-            // Other kinds may quote a broker, whose text must not look like a command of ours.
-            int colon =
-                    obstacle.kind() == Obstacle.Kind.NOT_TRIED ? obstacle.cure().indexOf(": sudo ") : -1;
-            if (colon < 0) {
-                Formats.wrap(out, label, 9, " ", obstacle.text() + ".");
-            } else {
+            String before = obstacle.problem() + ". ";
+            for (String step : obstacle.steps()) {
+                List<String> lines = step.lines().toList();
+                Formats.wrap(out, label, 9, " ", before + lines.get(0));
                 // A command is meant to be copied, so it is not wrapped.
-                Formats.wrap(
-                        out,
-                        label,
-                        9,
-                        " ",
-                        obstacle.problem() + ". " + obstacle.cure().substring(0, colon + 1));
-                out.println(
-                        " ".repeat(11) + EscapingWriter.oneLine(obstacle.cure().substring(colon + 2)));
+                lines.stream().skip(1).forEach(command -> out.println(" ".repeat(11) + EscapingWriter.oneLine(command)));
+                label = " ".repeat(9);
+                before = "";
             }
         }
     }

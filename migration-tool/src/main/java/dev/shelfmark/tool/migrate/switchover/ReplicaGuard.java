@@ -29,18 +29,6 @@ import org.apache.kafka.common.Uuid;
  */
 public final class ReplicaGuard {
 
-    /**
-     * Why no broker may be restarted.
-     *
-     * @param steps whole sentences, which may end in a line break and a command
-     */
-    private record Objection(String problem, List<String> steps) {
-        Obstacle asWarning() {
-            String cure = String.join(" ", steps).replaceAll("\n(.*)", " '$1'").replaceFirst("[.]$", "");
-            return Obstacle.warning(Obstacle.Kind.LATE_REPLICAS, problem, cure);
-        }
-    }
-
     private final Migration run;
     private final Supplier<Map<Uuid, String>> required;
     private Set<Replica> known = Set.of();
@@ -87,11 +75,11 @@ public final class ReplicaGuard {
 
     /** Returns what speaks against a restart. It is only a warning, because a migration waits for the cure. */
     public Optional<Obstacle> asWarning() {
-        return look().map(Objection::asWarning);
+        return look().map(Obstacle::asWarning);
     }
 
     /** Asks all replicas of the tiered topics. A broker that is declared absent cannot be elected, so it need not answer. */
-    private Optional<Objection> look() {
+    private Optional<Obstacle> look() {
         Map<Uuid, TopicInfo> visible = run.kafka.topics();
         List<String> tiered = visible.values().stream()
                 .filter(TopicInfo::tiered)
@@ -102,7 +90,8 @@ public final class ReplicaGuard {
         List<Replica> late = survey.late();
         known = Set.copyOf(late);
         if (!late.isEmpty()) {
-            return Optional.of(new Objection(
+            return Optional.of(Obstacle.error(
+Obstacle.Kind.LATE_REPLICAS,
                     "a late replica deletes tiered records when it is elected: " + Obstacles.some(late),
                     List.of(
                             "If a partition cannot be cured (docs/guides/late-replicas.md#every-replica-is-late), name it"
@@ -117,7 +106,8 @@ public final class ReplicaGuard {
         if (unexamined.isEmpty()) {
             return hiddenBeside(visible.keySet());
         }
-        return Optional.of(new Objection(
+        return Optional.of(Obstacle.error(
+Obstacle.Kind.LATE_REPLICAS,
                 "it is unknown whether " + Obstacles.some(unexamined) + " could be late: "
                         + survey.state(unexamined.get(0)).why(),
                 List.of(
@@ -126,12 +116,13 @@ public final class ReplicaGuard {
     }
 
     /** To a login that may not describe it, a deleted topic whose segments were left behind looks hidden too. */
-    private Optional<Objection> hiddenBeside(Set<Uuid> visible) {
+    private Optional<Obstacle> hiddenBeside(Set<Uuid> visible) {
         Set<String> hidden = HiddenTopics.among(run, Maps.filterKeys(required.get(), id -> !visible.contains(id)));
         if (hidden.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(new Objection(
+        return Optional.of(Obstacle.error(
+Obstacle.Kind.LATE_REPLICAS,
                 "this login may not describe " + Obstacles.some(hidden) + ", whose replicas could be late",
                 List.of(
                         "Run the command with a login that may. " + Acls.ADVICE + ".",
