@@ -31,15 +31,12 @@ final class MistakenInit {
     static void undo(Migration run) {
         run.state.move(
                 ClusterState.RECOVERING, CatalogueCondition.REGISTERED_AS_NEW, "shelfmark migrate: undoing 'init'");
-        Deadline deadline = Deadline.in(run.options.deadline());
-        for (List<Integer> active = brokersNotYetPaused(run); !active.isEmpty(); active = brokersNotYetPaused(run)) {
-            if (deadline.passed()) {
-                throw CommandException.refused("broker " + Obstacles.some(active)
-                        + " may still write to the catalogue, so tiered storage remains paused. Start the broker"
-                        + " with the plugin, or confirm with --absent that its last process with the plugin has"
-                        + " ended. Then run 'shelfmark migrate' again");
-            }
-            run.cancellation.pause(Migration.POLL);
+        List<Integer> active = run.cancellation.poll(Deadline.in(run.options.deadline()), () -> brokersNotYetPaused(run), List::isEmpty);
+        if (!active.isEmpty()) {
+            throw CommandException.refused("broker " + Obstacles.some(active)
+                    + " may still write to the catalogue, so tiered storage remains paused. Start the broker"
+                    + " with the plugin, or confirm with --absent that its last process with the plugin has"
+                    + " ended. Then run 'shelfmark migrate' again");
         }
         if (!run.registeredByMistake()) {
             throw CommandException.refused(

@@ -12,7 +12,6 @@ import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -105,10 +104,7 @@ public final class TopicManagers {
         if (reporting(TopicManagerStatus::isFailure).isEmpty()) {
             return;
         }
-        Deadline probed = Deadline.in(FOR_A_PROBE);
-        while (!reporting(status -> status == TopicManagerStatus.CHECKING).isEmpty() && !probed.passed()) {
-            run.cancellation.pause(Migration.POLL);
-        }
+        run.cancellation.poll(Deadline.in(FOR_A_PROBE), () -> reporting(TopicManagerStatus.CHECKING::equals), List::isEmpty);
         Map<Integer, Boolean> registered = run.kafka.registeredBrokers();
         List<String> failures = failing().stream()
                 .filter(beat -> registered.getOrDefault(beat.brokerId(), false))
@@ -147,16 +143,9 @@ public final class TopicManagers {
      * renewed in that time is ignored, because its broker has either stopped or restarted without the plugin.
      */
     private List<BrokerHeartbeat> lasting(Predicate<TopicManagerStatus> such) {
-        Map<Integer, BrokerHeartbeat> first = new HashMap<>();
-        List<BrokerHeartbeat> found = reporting(such);
-        found.forEach(beat -> first.put(beat.brokerId(), beat));
-        Deadline renewed = Deadline.in(FOR_NEW_HEARTBEATS);
-        while (!found.isEmpty() && !renewed.passed()) {
-            run.cancellation.pause(Migration.POLL);
-            found = reporting(such);
-        }
-        return found.stream()
-                .filter(beat -> !beat.equals(first.get(beat.brokerId())))
+        List<BrokerHeartbeat> first = reporting(such);
+        return first.isEmpty() ? first : run.cancellation.poll(Deadline.in(FOR_NEW_HEARTBEATS), () -> reporting(such), List::isEmpty).stream()
+                .filter(beat -> !first.contains(beat))
                 .toList();
     }
 

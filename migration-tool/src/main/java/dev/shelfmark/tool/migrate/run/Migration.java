@@ -16,7 +16,6 @@ import dev.shelfmark.tool.support.cluster.CutoverMarker;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -29,9 +28,6 @@ import org.apache.kafka.common.TopicIdPartition;
 public final class Migration {
     /** Where the guide explains how to build the catalogue from the bucket instead of the metadata topic. */
     public static final String RECOVERY_GUIDE = "docs/guides/blocked-migration.md#metadata-is-missing";
-
-    /** The pause between two polls. */
-    public static final Duration POLL = Duration.ofMillis(200);
 
     public final Brokers kafka;
     public final CatalogueStore store;

@@ -6,6 +6,8 @@ import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * limit on how long uploads may be paused.
  */
 public final class Cancellation {
+
+    /** The pause between two polls. */
+    public static final Duration POLL = Duration.ofMillis(200);
 
     /** Even after the deadline, a request gets this long, because it may be the one that resumes uploads. */
     private static final Duration SHORTEST_REQUEST = Duration.ofSeconds(3);
@@ -86,5 +91,15 @@ public final class Cancellation {
     public void pause(Duration length) {
         Deadline.in(deadline == null ? length : deadline.left(length)).await(this::stopped);
         check();
+    }
+
+    /** Looks until the result is as wanted or the limit has passed, and returns the last result. Fails like {@link #check}. */
+    public <T> T poll(Deadline limit, Supplier<T> look, Predicate<T> isWanted) {
+        T result = look.get();
+        while (!isWanted.test(result) && !limit.passed()) {
+            pause(POLL);
+            result = look.get();
+        }
+        return result;
     }
 }

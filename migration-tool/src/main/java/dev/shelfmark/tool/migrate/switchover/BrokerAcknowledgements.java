@@ -12,6 +12,7 @@ import dev.shelfmark.store.cluster.TopicManagerStatus;
 import dev.shelfmark.tool.migrate.preflight.KafkaRules;
 import dev.shelfmark.tool.migrate.preflight.TopicManagers;
 import dev.shelfmark.tool.migrate.run.Migration;
+import dev.shelfmark.tool.migrate.shared.Cancellation;
 import dev.shelfmark.tool.migrate.shared.Obstacles;
 import dev.shelfmark.tool.support.console.EscapingWriter;
 import dev.shelfmark.tool.support.console.Formats;
@@ -307,7 +308,7 @@ final class BrokerAcknowledgements {
                 Exception unasked = found.get(0).unasked();
                 throw unasked == null ? CommandException.refused(passed) : CommandException.as(unasked, passed);
             }
-            Deadline.in(Migration.POLL).await(run.cancellation::stopped);
+            Deadline.in(Cancellation.POLL).await(run.cancellation::stopped);
         }
     }
 

@@ -9,6 +9,7 @@ import dev.shelfmark.tool.migrate.preflight.Preflight;
 import dev.shelfmark.tool.migrate.preflight.TopicManagers;
 import dev.shelfmark.tool.migrate.run.Migration;
 import dev.shelfmark.tool.migrate.run.StateChanges;
+import dev.shelfmark.tool.migrate.shared.Cancellation;
 import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
@@ -121,12 +122,11 @@ public final class Switchover {
         Deadline deadline = Deadline.in(FOR_HEARTBEATS);
         try {
             brokers.poll();
-            Map<Integer, String> objections;
-            do {
-                run.cancellation.pause(Migration.POLL);
+            run.cancellation.pause(Cancellation.POLL);
+            Map<Integer, String> objections = run.cancellation.poll(deadline, () -> {
                 run.state.requireUnchangedRecord();
-                objections = brokers.objections(run.state.record());
-            } while (!objections.isEmpty() && !deadline.passed());
+                return brokers.objections(run.state.record());
+            }, Map::isEmpty);
             // A copy's command may have begun while the original was down, and the original's brokers would now agree.
             if (objections.isEmpty()) {
                 run.identity.requireNoSecondCluster(run.context.now());
@@ -146,7 +146,7 @@ public final class Switchover {
             if (!CommandException.isRetriable(e)) {
                 throw e;
             }
-            run.cancellation.pause(Migration.POLL);
+            run.cancellation.pause(Cancellation.POLL);
             return List.of("waiting: " + e.getMessage() + brokers.silentBrokers());
         }
     }

@@ -2,10 +2,10 @@ package dev.shelfmark.tool.monitor;
 
 import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.Uninterruptibles;
+import dev.shelfmark.retry.Ticker;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** The monitor's jobs, and the threads that run them. */
@@ -56,7 +56,7 @@ record Monitor(
         while (!stopped.getAsBoolean()
                 && fatal.get() == null
                 && !Thread.currentThread().isInterrupted()) {
-            LockSupport.parkNanos(TICK.toNanos());
+            Ticker.SYSTEM.sleep(TICK);
         }
         Throwable failure = fatal.get();
         threads.forEach(Thread::interrupt);
@@ -70,7 +70,7 @@ record Monitor(
     private void repeat(Job job, BooleanSupplier stopped) {
         while (!stopped.getAsBoolean() && !Thread.currentThread().isInterrupted()) {
             if (!step(job)) {
-                LockSupport.parkNanos(TICK.toNanos());
+                Ticker.SYSTEM.sleep(TICK);
             }
         }
     }

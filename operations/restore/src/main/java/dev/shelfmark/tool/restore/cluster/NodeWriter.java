@@ -1,6 +1,8 @@
 package dev.shelfmark.tool.restore.cluster;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.shelfmark.retry.Backoff;
+import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.tool.restore.files.Plan;
 import dev.shelfmark.tool.restore.files.SettingsBackup;
 import dev.shelfmark.tool.storage.reader.StoragePlugin;
@@ -20,8 +22,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.DirectoryId;
@@ -65,7 +65,7 @@ final class NodeWriter {
 
     private static final int REQUESTS = 16;
     private static final int READ_ATTEMPTS = 4;
-    private static final Duration READ_PAUSE = Duration.ofMillis(250);
+    private static final Backoff READ_PAUSES = new Backoff(Duration.ofMillis(500), Duration.ofSeconds(2));
 
     /**
      * Describes what to write. A job contains secrets, so it is passed on standard input.
@@ -302,7 +302,7 @@ final class NodeWriter {
                 if (attempt == READ_ATTEMPTS) {
                     throw unreadable(segment, broker, storage.withoutSecrets(e));
                 }
-                LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(READ_PAUSE.toNanos() << attempt));
+                Ticker.SYSTEM.sleep(READ_PAUSES.pause(attempt));
             }
         }
     }
