@@ -31,7 +31,8 @@ final class MistakenInit {
     static void undo(Migration run) {
         run.state.move(
                 ClusterState.RECOVERING, CatalogueCondition.REGISTERED_AS_NEW, "shelfmark migrate: undoing 'init'");
-        List<Integer> active = run.cancellation.poll(Deadline.in(run.options.deadline()), () -> brokersNotYetPaused(run), List::isEmpty);
+        List<Integer> active = run.cancellation.poll(
+                Deadline.in(run.options.deadline()), () -> brokersNotYetPaused(run), List::isEmpty);
         if (!active.isEmpty()) {
             throw CommandException.refused("broker " + Obstacles.some(active)
                     + " may still write to the catalogue, so tiered storage remains paused. Start the broker"

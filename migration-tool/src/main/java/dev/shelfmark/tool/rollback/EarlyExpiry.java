@@ -111,7 +111,8 @@ final class EarlyExpiry {
                 Obstacle.Kind.SECOND_COPIES,
                 "without the plugin, Kafka would count " + Formats.bytes(need.countedTwice) + " of second copies in "
                         + need.partition.topicPartition() + " towards retention.bytes, and delete the oldest records",
-                List.of(otherCure + ", or raise the limit until today's segments have expired. " + TopicRules.MANAGED_TOPICS
+                List.of(otherCure + ", or raise the limit until today's segments have expired. "
+                        + TopicRules.MANAGED_TOPICS
                         + ":\nkafka-configs.sh " + run.options.brokers.forKafkasTools() + " --alter --topic "
                         + need.partition.topic() + " --add-config retention.bytes=" + need.limit));
     }

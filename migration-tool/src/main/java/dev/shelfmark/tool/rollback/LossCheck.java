@@ -154,7 +154,10 @@ final class LossCheck {
             return;
         }
         run.progress.note("in an emergency, " + OPTION + " continues in spite of what follows");
-        List<String> steps = losses.stream().flatMap(loss -> loss.steps().stream()).distinct().toList();
+        List<String> steps = losses.stream()
+                .flatMap(loss -> loss.steps().stream())
+                .distinct()
+                .toList();
         if (losses.size() == 1) {
             throw CommandException.refused(losses.get(0).problem()).withSteps(steps);
         }

@@ -142,7 +142,10 @@ public final class RollbackCommand extends ToolCommand {
         for (Obstacle obstacle : Preflight.check(run, Goal.ROLLBACK)) {
             boolean isLoss = obstacle.kind() == Obstacle.Kind.TOPIC_UNCLEAN_ELECTION
                     || (obstacle.kind() == Obstacle.Kind.TOPIC_NOT_REPLICATED && replicatesTieredTopics(run));
-            found.add(isLoss ? losses.asObstacle(Obstacle.error(obstacle.kind(), obstacle.problem(), obstacle.steps())) : obstacle);
+            found.add(
+                    isLoss
+                            ? losses.asObstacle(Obstacle.error(obstacle.kind(), obstacle.problem(), obstacle.steps()))
+                            : obstacle);
         }
         return found;
     }

@@ -65,6 +65,7 @@ public final class BrokerFileCheck {
                 : BrokerInstructions.USUAL_FILE;
         String step = "Before you restart a broker, run this on its machine:\n"
                 + EscapingWriter.oneLine(BrokerInstructions.check(path));
-        return Obstacle.error(Obstacle.Kind.NOT_TRIED, file + ": " + problem, List.of(step)).asWarning();
+        return Obstacle.error(Obstacle.Kind.NOT_TRIED, file + ": " + problem, List.of(step))
+                .asWarning();
     }
 }

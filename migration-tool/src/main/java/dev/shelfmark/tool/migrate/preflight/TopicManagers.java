@@ -104,7 +104,8 @@ public final class TopicManagers {
         if (reporting(TopicManagerStatus::isFailure).isEmpty()) {
             return;
         }
-        run.cancellation.poll(Deadline.in(FOR_A_PROBE), () -> reporting(TopicManagerStatus.CHECKING::equals), List::isEmpty);
+        run.cancellation.poll(
+                Deadline.in(FOR_A_PROBE), () -> reporting(TopicManagerStatus.CHECKING::equals), List::isEmpty);
         Map<Integer, Boolean> registered = run.kafka.registeredBrokers();
         List<String> failures = failing().stream()
                 .filter(beat -> registered.getOrDefault(beat.brokerId(), false))
@@ -144,9 +145,11 @@ public final class TopicManagers {
      */
     private List<BrokerHeartbeat> lasting(Predicate<TopicManagerStatus> such) {
         List<BrokerHeartbeat> first = reporting(such);
-        return first.isEmpty() ? first : run.cancellation.poll(Deadline.in(FOR_NEW_HEARTBEATS), () -> reporting(such), List::isEmpty).stream()
-                .filter(beat -> !first.contains(beat))
-                .toList();
+        return first.isEmpty()
+                ? first
+                : run.cancellation.poll(Deadline.in(FOR_NEW_HEARTBEATS), () -> reporting(such), List::isEmpty).stream()
+                        .filter(beat -> !first.contains(beat))
+                        .toList();
     }
 
     private List<BrokerHeartbeat> reporting(Predicate<TopicManagerStatus> such) {

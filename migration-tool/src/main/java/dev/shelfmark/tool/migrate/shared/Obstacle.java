@@ -14,7 +14,11 @@ import java.util.stream.Collectors;
  * @param steps what the operator should do, in the form that {@link CommandException#withSteps} takes: whole sentences,
  *     which may end in a line break and a command
  */
-public record Obstacle(Kind kind, Severity severity, String problem, @JsonIgnore List<String> steps) {
+public record Obstacle(
+        Kind kind,
+        Severity severity,
+        String problem,
+        @JsonIgnore List<String> steps) {
 
     /** Whether the command can continue. */
     public enum Severity {

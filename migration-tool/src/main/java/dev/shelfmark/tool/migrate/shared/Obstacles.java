@@ -30,7 +30,9 @@ public final class Obstacles {
                 List<String> lines = step.lines().toList();
                 Formats.wrap(out, label, 9, " ", before + lines.get(0));
                 // A command is meant to be copied, so it is not wrapped.
-                lines.stream().skip(1).forEach(command -> out.println(" ".repeat(11) + EscapingWriter.oneLine(command)));
+                lines.stream()
+                        .skip(1)
+                        .forEach(command -> out.println(" ".repeat(11) + EscapingWriter.oneLine(command)));
                 label = " ".repeat(9);
                 before = "";
             }

@@ -91,7 +91,7 @@ public final class ReplicaGuard {
         known = Set.copyOf(late);
         if (!late.isEmpty()) {
             return Optional.of(Obstacle.error(
-Obstacle.Kind.LATE_REPLICAS,
+                    Obstacle.Kind.LATE_REPLICAS,
                     "a late replica deletes tiered records when it is elected: " + Obstacles.some(late),
                     List.of(
                             "If a partition cannot be cured (docs/guides/late-replicas.md#every-replica-is-late), name it"
@@ -107,7 +107,7 @@ Obstacle.Kind.LATE_REPLICAS,
             return hiddenBeside(visible.keySet());
         }
         return Optional.of(Obstacle.error(
-Obstacle.Kind.LATE_REPLICAS,
+                Obstacle.Kind.LATE_REPLICAS,
                 "it is unknown whether " + Obstacles.some(unexamined) + " could be late: "
                         + survey.state(unexamined.get(0)).why(),
                 List.of(
@@ -122,7 +122,7 @@ Obstacle.Kind.LATE_REPLICAS,
             return Optional.empty();
         }
         return Optional.of(Obstacle.error(
-Obstacle.Kind.LATE_REPLICAS,
+                Obstacle.Kind.LATE_REPLICAS,
                 "this login may not describe " + Obstacles.some(hidden) + ", whose replicas could be late",
                 List.of(
                         "Run the command with a login that may. " + Acls.ADVICE + ".",

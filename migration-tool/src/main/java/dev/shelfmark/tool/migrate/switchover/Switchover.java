@@ -123,10 +123,13 @@ public final class Switchover {
         try {
             brokers.poll();
             run.cancellation.pause(Cancellation.POLL);
-            Map<Integer, String> objections = run.cancellation.poll(deadline, () -> {
-                run.state.requireUnchangedRecord();
-                return brokers.objections(run.state.record());
-            }, Map::isEmpty);
+            Map<Integer, String> objections = run.cancellation.poll(
+                    deadline,
+                    () -> {
+                        run.state.requireUnchangedRecord();
+                        return brokers.objections(run.state.record());
+                    },
+                    Map::isEmpty);
             // A copy's command may have begun while the original was down, and the original's brokers would now agree.
             if (objections.isEmpty()) {
                 run.identity.requireNoSecondCluster(run.context.now());

@@ -55,13 +55,13 @@ public final class LogStartCheck {
             " The bucket was not searched, so first run 'shelfmark check' with --bucket.";
 
     /** What shows that the objects are gone. A lack of rows does not, because the rows may merely be lost. */
-    private enum Evidence {
+    private enum ProofOfLoss {
         NONE,
         REPORTED_AS_DELETED,
         NOT_IN_BUCKET
     }
 
-    private record Suspect(Finding finding, PartitionLog log, Evidence evidence) {
+    private record Suspect(Finding finding, PartitionLog log, ProofOfLoss evidence) {
         /** An unknown start confirms nothing either. The run reports such a partition as not examined. */
         boolean isConfirmedBy(@Nullable PartitionLog current) {
             return current != null && Objects.equals(current.start(), finding.startOffset());
@@ -97,7 +97,7 @@ public final class LogStartCheck {
             justStarted.add(snapshot.partition().topicPartition().toString());
         } else if (isSingleRun || deletedStart.hasWaited(GRACE, snapshot.now())) {
             Finding finding = finding(snapshot, log.leader(), start, firstRetained - 1);
-            Evidence evidence = mayMissObjects ? Evidence.NONE : evidence(snapshot, finding);
+            ProofOfLoss evidence = mayMissObjects ? ProofOfLoss.NONE : evidence(snapshot, finding);
             suspects.put(snapshot.partition(), new Suspect(finding, log, evidence));
         }
         return deletedStart;
@@ -117,12 +117,12 @@ public final class LogStartCheck {
     }
 
     /** The bucket overrules the brokers' reports, because somebody may have undeleted the objects since. */
-    private static Evidence evidence(PartitionSnapshot snapshot, Finding finding) {
+    private static ProofOfLoss evidence(PartitionSnapshot snapshot, Finding finding) {
         if (snapshot.objects() == null) {
-            return haveBrokersDeleted(snapshot, finding) ? Evidence.REPORTED_AS_DELETED : Evidence.NONE;
+            return haveBrokersDeleted(snapshot, finding) ? ProofOfLoss.REPORTED_AS_DELETED : ProofOfLoss.NONE;
         }
         SegmentCoverage readable = new SegmentCoverage(snapshot.rows().in(COPY_SEGMENT_FINISHED), List.of());
-        return GapRules.isProvedLost(snapshot, readable, finding) ? Evidence.NOT_IN_BUCKET : Evidence.NONE;
+        return GapRules.isProvedLost(snapshot, readable, finding) ? ProofOfLoss.NOT_IN_BUCKET : ProofOfLoss.NONE;
     }
 
     private static boolean haveBrokersDeleted(PartitionSnapshot snapshot, Finding finding) {

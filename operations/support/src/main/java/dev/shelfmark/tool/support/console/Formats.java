@@ -44,11 +44,7 @@ public final class Formats {
 
     /** Formats a number as {@code 1,954}. */
     public static String count(long number) {
-        StringBuilder digits = new StringBuilder().append(number);
-        for (int comma = digits.length() - 3; comma > (number < 0 ? 1 : 0); comma -= 3) {
-            digits.insert(comma, ',');
-        }
-        return digits.toString();
+        return String.format(Locale.ROOT, "%,d", number);
     }
 
     /** Formats a number of things as {@code 1 segment} or {@code 1,954 segments}. */
