@@ -62,10 +62,15 @@ final class KafkaReplicas implements Replicas {
                                 topic.topicId(),
                                 leaders.getOrDefault(partition, -1),
                                 info.replicas().stream().map(Node::id).toList(),
-                                info.isr().stream().map(Node::id).collect(Collectors.toSet())));
+                                ids(info.isr()),
+                                info.elr() == null ? Set.of() : ids(info.elr())));
             }
         }
         return assignments;
+    }
+
+    private static Set<Integer> ids(List<Node> brokers) {
+        return brokers.stream().map(Node::id).collect(Collectors.toSet());
     }
 
     @Override

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -38,6 +39,9 @@ public final class MemoryReplicas implements Replicas {
     /** The replicas whose brokers have not created their logs yet. */
     public final Set<Replica> withoutLog = ConcurrentHashMap.newKeySet();
 
+    /** Turns the true assignments into those that a client is told, which may be stale. */
+    public UnaryOperator<Map<TopicPartition, Assignment>> metadata = UnaryOperator.identity();
+
     /** The broker of each request so far. */
     public final List<Integer> requests = new CopyOnWriteArrayList<>();
 
@@ -47,7 +51,7 @@ public final class MemoryReplicas implements Replicas {
     /** Runs whenever somebody waits. */
     public Runnable onPause = () -> {};
 
-    private final MemoryBrokers brokers;
+    final MemoryBrokers brokers;
     private final MemoryReassigner reassigner = new MemoryReassigner(this);
     private final AtomicLong nanos = new AtomicLong();
 
@@ -63,7 +67,7 @@ public final class MemoryReplicas implements Replicas {
     public void assign(TopicPartition partition, int leader, List<Integer> replicas, Set<Integer> inSync) {
         brokers.topics.forEach((id, topic) -> {
             if (topic.name().equals(partition.topic())) {
-                assigned.put(partition, new Assignment(id, leader, replicas, inSync));
+                assigned.put(partition, new Assignment(id, leader, replicas, inSync, Set.of()));
             }
         });
     }
@@ -88,6 +92,10 @@ public final class MemoryReplicas implements Replicas {
 
     @Override
     public Map<TopicPartition, Assignment> assignments(Collection<String> topics) {
+        return metadata.apply(atTheController(topics));
+    }
+
+    Map<TopicPartition, Assignment> atTheController(Collection<String> topics) {
         Map<TopicPartition, Assignment> all = new HashMap<>();
         Integer leader = brokers.leader;
         brokers.localStarts
@@ -100,7 +108,8 @@ public final class MemoryReplicas implements Replicas {
                                 leader == null || brokers.replicas.contains(leader)
                                         ? brokers.replicas
                                         : List.of(leader),
-                                Set.copyOf(brokers.replicas))));
+                                Set.copyOf(brokers.replicas),
+                                Set.of())));
         all.putAll(assigned);
         all.entrySet()
                 .removeIf(partition -> !topics.contains(partition.getKey().topic())
