@@ -124,7 +124,7 @@
     <gson.version>2.15.0</gson.version>
     <guava.version>33.8.0-jre</guava.version>
     <jackson-annotations.version>2.21</jackson-annotations.version>
-    <jackson.version>2.21.7</jackson.version>
+    <jackson.version>2.21.9</jackson.version>
     <j2objc.version>3.1</j2objc.version>
     <jmustache.version>1.16</jmustache.version>
     <jna.version>5.19.1</jna.version>
@@ -135,6 +135,8 @@
     <prometheus.version>1.4.3</prometheus.version>
     <reactor.version>3.8.9</reactor.version>
     <snakeyaml.version>2.7</snakeyaml.version>
+    <snappy.version>1.1.10.13</snappy.version>
+    <zstd.version>1.5.7-29</zstd.version>
 
     <!-- In tests -->
     <archunit.version>1.5.1</archunit.version>
@@ -287,11 +289,21 @@
         <version>${project.version}</version>
       </dependency>
 
-      <!-- Kafka's client brings a version that unpacks its native library under a name that another user can take first. -->
+      <!-- Kafka's client brings versions of these three codecs that have published vulnerabilities. -->
       <dependency>
         <groupId>at.yawk.lz4</groupId>
         <artifactId>lz4-java</artifactId>
         <version>${lz4.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.luben</groupId>
+        <artifactId>zstd-jni</artifactId>
+        <version>${zstd.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.xerial.snappy</groupId>
+        <artifactId>snappy-java</artifactId>
+        <version>${snappy.version}</version>
       </dependency>
       <dependency>
         <groupId>com.fasterxml.jackson.core</groupId>

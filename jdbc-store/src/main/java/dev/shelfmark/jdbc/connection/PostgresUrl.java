@@ -21,8 +21,8 @@ import org.postgresql.PGProperty;
  */
 record PostgresUrl(String text, Properties parsed) {
 
-    /** The first version that can refuse to send a password in clear text. */
-    private static final String OLDEST_DRIVER = "42.7.11";
+    /** Drivers from 42.7.11 on work too, but have published vulnerabilities, so we do not advise them. */
+    private static final String OLDEST_DRIVER = "42.7.15";
 
     private static final Map<PGProperty, String> SETTINGS = new EnumMap<>(Map.of(
             PGProperty.USER, JdbcStoreConfig.USER,

@@ -159,10 +159,12 @@ final class ArchiveBrokerTest {
     @Test
     void aTemporaryDirectoryThatCannotHoldANativeLibraryIsNamed() throws IOException {
         Map<String, String> unusable = Map.of("JDK_JAVA_OPTIONS", "-Djava.io.tmpdir=/dev/null/tmp");
-        for (Result result :
-                List.of(run(unusable, "assess" + brokers()), dump(unusable, "zstd"), dump(unusable, "snappy"))) {
+        for (Result result : List.of(run(unusable, "assess" + brokers()), dump(unusable, "zstd"))) {
             assertThat(result.exits(5).output()).contains("native library", "SHELFMARK_JAVA_OPTS=-Djava.io.tmpdir=");
         }
+        assertThat(dump(unusable, "snappy").exits(0).output().lines().filter(line -> line.startsWith("{")))
+                .as("the records that Snappy's implementation in Java reads instead")
+                .hasSize(10);
     }
 
     private void tier(String codec) {

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Recognises failures to load a compression codec. Zstandard and Snappy unpack a native library into Java's temporary
- * directory, which fails if that directory is read-only or mounted noexec.
+ * Recognises failures to load a compression codec. Zstandard unpacks a native library into Java's temporary directory,
+ * which fails if that directory is read-only or mounted noexec. The other codecs then fall back to Java.
  */
 public final class NativeCodecs {
 
@@ -16,7 +16,7 @@ public final class NativeCodecs {
             + " SHELFMARK_JAVA_OPTS=-Djava.io.tmpdir=DIRECTORY";
 
     private static final List<String> PACKAGES =
-            List.of("com.github.luben.zstd.", "org.xerial.snappy.", "org.apache.kafka.common.compress.");
+            List.of("com.github.luben.zstd.", "org.apache.kafka.common.compress.");
 
     private NativeCodecs() {}
 
