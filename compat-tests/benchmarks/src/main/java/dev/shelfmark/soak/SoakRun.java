@@ -17,10 +17,14 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.TextualId;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.LongSummaryStatistics;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.Lock;
@@ -54,6 +58,7 @@ final class SoakRun implements AutoCloseable {
     private final TieredTopic shortened;
     private final long begin;
     private final List<String> found = new CopyOnWriteArrayList<>();
+    private final Queue<String> notes = new ConcurrentLinkedQueue<>();
 
     /** Each step of the traffic holds the read lock. */
     private final ReadWriteLock traffic = new ReentrantReadWriteLock(true);
@@ -127,8 +132,15 @@ final class SoakRun implements AutoCloseable {
             work.run();
         } catch (RuntimeException | AssertionError e) {
             found.add(name + ": " + e);
-            note("FAULT FOUND in " + name + ": " + e);
+            note("FAULT FOUND in " + name + ": " + e + ourFrames(e));
         }
+    }
+
+    private static String ourFrames(Throwable failure) {
+        return Arrays.stream(failure.getStackTrace())
+                .filter(frame -> frame.getClassName().startsWith("dev.shelfmark."))
+                .map(frame -> "\n\tat " + frame)
+                .collect(Collectors.joining());
     }
 
     /** Holds the traffic back during an outage of all brokers, which may last longer than clients wait. */
@@ -212,7 +224,10 @@ final class SoakRun implements AutoCloseable {
         cluster.awaitUp(leader);
     }
 
-    /** Simulates a database that loses an acknowledged commit. */
+    /**
+     * Simulates a database that loses an acknowledged commit. If the segment has a second copy, as after a write that has
+     * timed out, no read fails, and only the comparison of the objects with the rows finds the loss.
+     */
     void removeSegment() {
         // Another fault may keep the database from taking this write for a while.
         Awaitility.await().atMost(SETTLED).ignoreExceptions().untilAsserted(this::tryToRemoveSegment);
@@ -259,7 +274,7 @@ final class SoakRun implements AutoCloseable {
             Set<String> objects = topic.remoteSegments(partition);
             List<SegmentRecord> rows = rows(topic, partition);
             assertThat(objects)
-                    .as("objects of %s-%d", topic, partition)
+                    .as("objects of %s", topic.partition(partition))
                     .isSubsetOf(ids(rows, row -> row.state().live()))
                     .containsAll(ids(rows, SegmentRecord::finished));
             note(topic.partition(partition) + ": the catalogue has all " + objects.size() + " objects");
@@ -278,7 +293,14 @@ final class SoakRun implements AutoCloseable {
     }
 
     void note(String what) {
-        System.out.printf("%6.1f s %s%n", (System.nanoTime() - begin) / 1e9, what);
+        String line = String.format(Locale.ROOT, "%6.1f s %s", (System.nanoTime() - begin) / 1e9, what);
+        notes.add(line);
+        System.out.println(line);
+    }
+
+    /** Returns what has happened so far: the faults that were caused and found, with their times. */
+    String timeline() {
+        return String.join("\n", notes);
     }
 
     static void pause(Duration duration) {

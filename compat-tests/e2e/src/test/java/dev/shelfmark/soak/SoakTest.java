@@ -5,20 +5,35 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
+import dev.shelfmark.servers.BuildConsole;
 import dev.shelfmark.servers.PgBouncer;
 import dev.shelfmark.soak.FailoverScenario.Casualties;
 import dev.shelfmark.soak.FailoverScenario.Route;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.opentest4j.TestAbortedException;
 
 /** Runs {@code bin/soak} briefly, with outages, a planted fault, and failovers. */
 @Tag("long-plugin")
 final class SoakTest {
 
-    private static final long SEED = 7;
+    private static final String SEED_PROPERTY = "compat.soak.seed";
+    private static final long SEED = Long.getLong(SEED_PROPERTY, 7);
+
+    private Supplier<String> timeline = () -> "The cluster has not started.";
+
+    /** The test's own output goes to a file, which may be gone by the time that somebody reads the build's log. */
+    @RegisterExtension
+    final AfterEachCallback reportFailure = test -> test.getExecutionException()
+            .filter(failure -> !(failure instanceof TestAbortedException))
+            .ifPresent(failure -> BuildConsole.warn("SoakTest#" + test.getRequiredTestMethod().getName()
+                    + " has failed with -D" + SEED_PROPERTY + "=" + SEED + ": " + failure + "\n" + timeline.get() + "\n"));
 
     @BeforeAll
     static void skip() {
@@ -48,18 +63,20 @@ final class SoakTest {
                 .isEmpty();
     }
 
-    private static List<String> faultsOfFailovers(Route route, Casualties... rounds) {
+    private List<String> faultsOfFailovers(Route route, Casualties... rounds) {
         try (JdbcCatalogue catalogue = JdbcCatalogue.start();
                 FailoverScenario scenario = new FailoverScenario(catalogue, List.of(rounds), route, SEED);
                 SoakRun run = new SoakRun(catalogue, scenario)) {
+            timeline = run::timeline;
             return run.findFaults();
         }
     }
 
-    private static List<String> faults(Duration length, boolean plant) {
+    private List<String> faults(Duration length, boolean plant) {
         try (CatalogueServer catalogue = JdbcCatalogue.start();
                 OutageScenario scenario = new OutageScenario(catalogue, length, SEED);
                 SoakRun run = new SoakRun(catalogue, scenario)) {
+            timeline = run::timeline;
             if (plant) {
                 scenario.plantLostSegment();
             }
