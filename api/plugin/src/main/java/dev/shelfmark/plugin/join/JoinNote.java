@@ -6,10 +6,10 @@ import dev.shelfmark.retry.Ticker;
 import java.time.Duration;
 
 /**
- * Remembers that a replica began to join from the remote tier. Kafka looks up a segment, truncates the local log to
- * that segment's end, and only then reads the earlier leader epochs from the bucket. If it skips the last step, the
- * replica is <em>late</em>. Kafka's files alone cannot show that, because a healthy log looks the same after a
- * compaction, or after a kill has set its log start offset back.
+ * Remembers that a replica began to join from the remote tier. Kafka looks up a segment, truncates the local log to that
+ * segment's end, and then writes the earlier leader epochs, which up to 4.4.0 it has yet to read from the bucket. If it skips
+ * the last step, the replica is <em>late</em>. Kafka's files alone cannot show that, because a healthy log looks the same after
+ * a compaction, or after a kill has set its log start offset back.
  *
  * <table>
  *   <caption>A replica that began to join at offset 500</caption>

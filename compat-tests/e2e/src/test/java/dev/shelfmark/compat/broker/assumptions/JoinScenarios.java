@@ -25,7 +25,11 @@ import java.util.Properties;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** How Kafka starts a replica from the remote tier, and what a leader does whose start has stalled. */
+/**
+ * How Kafka starts a replica from the remote tier, and what a leader does whose start has stalled. Up to 4.4.0, Kafka
+ * truncates the replica's log before it reads from the bucket. With the fix for KAFKA-17249, a failed read leaves the log
+ * untouched. Both are safe, and we tell them apart by the files, because a vendor may add the fix to any version.
+ */
 abstract class JoinScenarios extends KafkaScenarios {
 
     JoinScenarios(ClusterUnderTest shared) {
@@ -42,9 +46,10 @@ abstract class JoinScenarios extends KafkaScenarios {
 
         assertThat(joins.notes()).content().as("the notes of joins").contains("stalled 0 " + next);
         eventually(
-                "a log without epochs after that segment",
+                "a log that is untouched, or has no epochs and starts after that segment",
                 () -> assertThat(folders(topic, broker(2).data()))
-                        .containsExactly(new ReplicaFolder(0, next, next, false)));
+                        .singleElement()
+                        .isIn(new ReplicaFolder(0, 0, 0, false), new ReplicaFolder(0, next, next, false)));
 
         joins.correctAccess(topic);
 
@@ -52,10 +57,13 @@ abstract class JoinScenarios extends KafkaScenarios {
                 "the epochs from the bucket",
                 () -> assertThat(folders(topic, broker(2).data()))
                         .containsExactly(new ReplicaFolder(0, 0, next, false)));
+        prepare("let a replica catch up", () -> topic.awaitInSync(0, Set.of(1, 2)));
+        elect(2, topic);
+        assertIsNotHeldBack(topic);
     }
 
     @Test
-    void letsAFollowerSayWhereItsEpochsBegin() {
+    void letsAFollowerSayWhereItsEpochsBegin() throws IOException {
         TieredTopic topic = tiered("asked", 1);
         deleteRecordsBefore(100, topic);
         Replica follower = new Replica(topic.partition(0), 2);
@@ -73,7 +81,7 @@ abstract class JoinScenarios extends KafkaScenarios {
             assertThat(replicas.ask(Set.of(follower), OffsetKind.END).values())
                     .extracting(Replicas.Answer::offset)
                     .as("the end of the stalled follower's own log")
-                    .containsExactly(topic.offsets(0).localStart());
+                    .containsExactly(folders(topic, broker(2).data()).get(0).localStart());
 
             joins.correctAccess(topic);
 
@@ -123,11 +131,18 @@ abstract class JoinScenarios extends KafkaScenarios {
             StalledJoins joins = new StalledJoins(broker);
             Path moved = prepared("stall a move", () -> joins.moveToTheOtherDisk(topic));
 
+            ReplicaFolder untouched = new ReplicaFolder(0, 0, 0, true);
             eventually(
                     "a folder that ends in -future",
                     () -> assertThat(folders(topic, disk))
-                            .containsExactly(new ReplicaFolder(0, RECORDS, RECORDS, true)));
+                            .singleElement()
+                            .isIn(untouched, new ReplicaFolder(0, RECORDS, RECORDS, true)));
 
+            // A truncated copy must keep its end, or Kafka would start it again instead of finishing the move.
+            if (folders(topic, disk).contains(untouched)) {
+                assertThat(joins.notes()).content().as("the notes of joins").contains("moving 0 " + RECORDS);
+                assertIsNotHeldBack(topic);
+            }
             if (!shared.kafka().isBefore("4.0")) {
                 stop(broker);
                 joins.correctAccess(topic);
@@ -143,7 +158,13 @@ abstract class JoinScenarios extends KafkaScenarios {
         }
     }
 
-    /** A Kafka that has learnt to finish a stalled join passes too, because its copy task then finds the true start. */
+    private static void assertIsNotHeldBack(TieredTopic topic) {
+        long end = topic.offsets(0).end();
+        write(topic, 100);
+        topic.await(0, "tiered further by a whole leader whose join was noted", now -> now.latestTiered() >= end);
+    }
+
+    /** A Kafka that finishes a stalled join passes too, because its copy task then finds the true start. */
     private void assertKeepsItsStart(TieredTopic topic, long start) {
         long earlier = copyTasksCalls(topic);
         prepare(
