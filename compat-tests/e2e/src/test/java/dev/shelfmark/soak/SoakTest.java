@@ -32,8 +32,9 @@ final class SoakTest {
     @RegisterExtension
     final AfterEachCallback reportFailure = test -> test.getExecutionException()
             .filter(failure -> !(failure instanceof TestAbortedException))
-            .ifPresent(failure -> BuildConsole.warn("SoakTest#" + test.getRequiredTestMethod().getName()
-                    + " has failed with -D" + SEED_PROPERTY + "=" + SEED + ": " + failure + "\n" + timeline.get() + "\n"));
+            .ifPresent(failure ->
+                    BuildConsole.warn("SoakTest#" + test.getRequiredTestMethod().getName() + " has failed with -D"
+                            + SEED_PROPERTY + "=" + SEED + ": " + failure + "\n" + timeline.get() + "\n"));
 
     @BeforeAll
     static void skip() {

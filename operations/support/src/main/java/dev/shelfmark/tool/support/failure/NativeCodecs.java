@@ -15,8 +15,7 @@ public final class NativeCodecs {
     public static final String ADVICE = "choose a directory that is writable and allows execution, with"
             + " SHELFMARK_JAVA_OPTS=-Djava.io.tmpdir=DIRECTORY";
 
-    private static final List<String> PACKAGES =
-            List.of("com.github.luben.zstd.", "org.apache.kafka.common.compress.");
+    private static final List<String> PACKAGES = List.of("com.github.luben.zstd.", "org.apache.kafka.common.compress.");
 
     private NativeCodecs() {}
 
