@@ -157,7 +157,7 @@ final class StandingGroupsTest extends WatchedTopic {
 
     @Test
     void aFetchReachesTheSegmentThatNoTimestampLeadsTo() {
-        AtomicReference<FetchProbe.Result> answer = new AtomicReference<>(FetchProbe.Result.UNREADABLE);
+        AtomicReference<FetchProbe.Result> answer = new AtomicReference<>(FetchProbe.Result.FAILED);
 
         assertThat(fetchesBehindAFutureRecord(answer::get)).containsOnly(150L);
         assertThat(findings()).containsExactly("UNREADABLE_TOPIC orders");
@@ -182,7 +182,7 @@ final class StandingGroupsTest extends WatchedTopic {
                 partition.startAt(300);
                 IntStream.range(0, 3).forEach(partition::delete);
             }
-            return FetchProbe.Result.UNREADABLE;
+            return FetchProbe.Result.FAILED;
         });
 
         assertThat(partition.start).isEqualTo(300);

@@ -214,7 +214,7 @@ abstract class AuditContract extends StoreContract {
     /** Plants faults and returns the expected findings. */
     private Map<String, FindingCause> plant(String clusterId) {
         Map<FindingCause, SegmentRecord[]> faults = Map.of(
-                FindingCause.GAP,
+                FindingCause.INNER_GAP,
                 new SegmentRecord[] {Segments.finished(0, 9), Segments.finished(20, 29)},
                 FindingCause.DANGLING_COPY,
                 new SegmentRecord[] {Segments.finished(0, 9), Segments.started(10, 19)},

@@ -160,9 +160,8 @@ public final class InitCommand extends ToolCommand {
         administration.migrate().forEach(step -> out().println("done: " + step));
         out().println("the schema is at version " + administration.schema().current());
         // The groups move as late as possible, because after a failure the operator may import the records after all.
-        if (!known) {
-            cluster.unread().ifPresent(UnreadRecords::moveGroups);
-        }
+        Optional<GroupGuard.Recheck> groups =
+                known ? Optional.empty() : cluster.unread().map(UnreadRecords::moveGroups);
 
         // A broker that has tiered data refuses a cluster marked REGISTERED_AS_NEW. If the operator has accepted the
         // loss of that data, we therefore mark the cluster ORDINARY.
@@ -178,7 +177,7 @@ public final class InitCommand extends ToolCommand {
                         .isPresent()) {
             out().println(cluster.howChecked());
             out().println("cluster " + id + " is registered as ready");
-            if (!cluster.unread().map(UnreadRecords::lookAgain).orElse(true)) {
+            if (!groups.map(GroupGuard.Recheck::isStillClear).orElse(true)) {
                 exitWith(ExitCode.REFUSED.code());
             }
         } else {
@@ -327,7 +326,7 @@ public final class InitCommand extends ToolCommand {
             }
         }
         GroupGuard groups = new GroupGuard(kafka.groups(), skipping, progress());
-        UnreadRecords unread = new UnreadRecords(groups, Coverage.losses(tiered, kafka), brokersHaveThePlugin);
+        UnreadRecords unread = new UnreadRecords(groups, Coverage.lostRanges(tiered, kafka), brokersHaveThePlugin);
         return new NewCluster(kafka.clusterId(), howChecked, objection, Optional.of(unread));
     }
 }

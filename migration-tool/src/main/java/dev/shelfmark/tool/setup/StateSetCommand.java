@@ -15,7 +15,7 @@ import dev.shelfmark.tool.support.cluster.Expiry;
 import dev.shelfmark.tool.support.cluster.SharedTopics;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.groups.GroupGuard;
-import dev.shelfmark.tool.support.groups.Loss;
+import dev.shelfmark.tool.support.groups.LostRange;
 import dev.shelfmark.tool.support.groups.SkipOption;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.util.List;
@@ -214,11 +214,10 @@ public final class StateSetCommand extends ToolCommand {
                                 + " (docs/guides/recovery.md). If you cannot, accept the loss with --accept-data-loss "
                                 + clusterId + ". Nothing was changed");
             }
-            List<Loss> losses = Coverage.losses(gaps, cluster);
-            GroupGuard groups = new GroupGuard(cluster.groups(), skipping, progress());
-            groups.requireNoSkipsWhilePaused(losses);
-            groups.moveStoppedGroups(losses);
-            groups.requirePassed(losses);
+            new GroupGuard(cluster.groups(), skipping, progress())
+                    .clear(Coverage.lostRanges(gaps, cluster).stream()
+                            .map(LostRange::whilePaused)
+                            .toList());
         }
     }
 }

@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.setup;
 
 import dev.shelfmark.tool.support.groups.GroupGuard;
-import dev.shelfmark.tool.support.groups.Loss;
+import dev.shelfmark.tool.support.groups.LostRange;
 import java.util.List;
 
 /**
@@ -9,27 +9,17 @@ import java.util.List;
  *
  * @param isPaused whether the brokers run the plugin, which serves no tiered record of an unregistered cluster
  */
-record UnreadRecords(GroupGuard groups, List<Loss> losses, boolean isPaused) {
+record UnreadRecords(GroupGuard groups, List<LostRange> ranges, boolean isPaused) {
 
     /** Changes nothing. Kafka's own manager may still serve the records, so a group must then read them, even if it is stopped. */
     void requireNoSkips() {
-        if (isPaused) {
-            groups.requireNoSkipsWhilePaused(losses);
-        } else {
-            groups.requirePassed(losses.stream()
-                    .map(loss -> Loss.ofReadableRecords(loss.partition(), loss.logStart(), loss.end()))
-                    .toList());
-        }
+        groups.check(ranges.stream()
+                .map(range -> isPaused ? range.whilePaused() : range.asReadable())
+                .toList());
     }
 
     /** Moves the stopped groups, and fails if one turns out to be running. */
-    void moveGroups() {
-        groups.moveStoppedGroups(losses);
-        groups.requirePassed(losses);
-    }
-
-    /** Returns whether every group is still past the records. */
-    boolean lookAgain() {
-        return groups.lookAgain(losses);
+    GroupGuard.Recheck moveGroups() {
+        return groups.clear(ranges);
     }
 }

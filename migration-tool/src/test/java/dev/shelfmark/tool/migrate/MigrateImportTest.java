@@ -102,7 +102,7 @@ class MigrateImportTest extends MigratingCluster {
         String accept = "--accept-missing-offsets=104";
 
         Result refused = migrate(accept).exits(1);
-        assertThat(refused.err()).contains("--accept-skipping running");
+        assertThat(refused.err()).contains("Stop running now");
         assertUntouched();
 
         shell.runConfigured("migrate --import-only --bootstrap-server b:1 --accept-skipping running " + accept)

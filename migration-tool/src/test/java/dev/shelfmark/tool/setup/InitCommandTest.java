@@ -329,7 +329,7 @@ class InitCommandTest {
     void aGroupMustReadWhatKafkasOwnManagerStillServesUnlessItIsAccepted() {
         TopicPartition orders = tierUnreadRecords();
 
-        assertThat(giveUp("").exits(1).err()).contains("must read up to offset 300", "--accept-skipping billing\n");
+        assertThat(giveUp("").exits(1).err()).contains("must read up to offset 300", "Let billing read up to");
         assertThat(shell.provider.schemaVersion).isZero();
         assertThat(shell.brokers.groups.offset("billing", orders)).isEqualTo(100);
 

@@ -35,7 +35,7 @@ class ReleasedNamesTest {
     private static final CommandLine PARSER = collectingErrors(command(Writer.nullWriter()));
 
     /** The names that have gone on purpose, as the changelog describes. */
-    private static final Set<String> WITHDRAWN = Set.of();
+    private static final Set<String> WITHDRAWN = Set.of("shelfmark restore cluster --accept-skipping");
 
     @BeforeAll
     static void recordIfAsked() throws IOException {

@@ -2,15 +2,16 @@ package dev.shelfmark.tool.migrate.preflight;
 
 import dev.shelfmark.tool.migrate.run.Migration;
 import dev.shelfmark.tool.support.cluster.Coverage;
-import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.groups.GroupGuard;
-import dev.shelfmark.tool.support.groups.Loss;
+import dev.shelfmark.tool.support.groups.LostRange;
+import dev.shelfmark.tool.support.groups.PassingPlugin;
 import dev.shelfmark.tool.support.groups.SkipOption;
 import java.util.List;
 
 /**
- * Protects the consumer groups from missing offsets whose loss the operator has accepted. A restart elects new leaders,
- * which move the log start offset past such offsets, so the groups must have passed them before the first restart.
+ * Protects the consumer groups from missing offsets whose loss the operator has accepted, unless the plugin will take
+ * them past the gap. A restart elects new leaders, which may move the log start offset past the other gaps, so the
+ * groups must have passed those before the first restart.
  */
 public final class GroupsAtGaps {
 
@@ -22,18 +23,18 @@ public final class GroupsAtGaps {
      * @param restartsFollow whether to move the stopped groups, instead of only listing them
      */
     public static void protect(Migration run, SkipOption option, boolean restartsFollow) {
-        List<Loss> losses = Coverage.losses(run.acceptedLoss.gaps(), run.kafka);
-        if (losses.isEmpty()) {
-            return;
+        List<Coverage.Gap> unpassed =
+                run.acceptedLoss.gaps().stream().filter(gap -> !gap.isPassed()).toList();
+        if (unpassed.size() < run.acceptedLoss.gaps().size()) {
+            run.progress.warning(PassingPlugin.NEEDED
+                    + ". Until the cutover, one that reaches such a gap may skip to the end of the log");
         }
+        List<LostRange> ranges = Coverage.lostRanges(unpassed, run.kafka);
         GroupGuard guard = new GroupGuard(run.kafka.groups(), option, run.progress);
         if (restartsFollow) {
-            // The restarts give the offsets up, so this command has no change of its own to make.
-            if (!guard.giveUp(losses, () -> {})) {
-                throw CommandException.refused("do not restart any broker while these groups could skip records");
-            }
+            guard.clear(ranges);
         } else {
-            guard.requireNoSkips(losses);
+            guard.check(ranges);
         }
     }
 }

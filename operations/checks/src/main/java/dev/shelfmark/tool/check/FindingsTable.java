@@ -145,8 +145,10 @@ public final class FindingsTable implements AutoCloseable {
         return findings.stream().map(value).filter(Objects::nonNull);
     }
 
-    private static boolean movesConsumers(Finding finding) {
-        return finding.action() instanceof Finding.MoveConsumers;
+    /** The plugin takes consumers past an inner gap, but Kafka's own manager does not. */
+    private boolean movesConsumers(Finding finding) {
+        return finding.action() instanceof Finding.MoveConsumers
+                && (finding.cause() != FindingCause.INNER_GAP || advice == Advice.WITHOUT_CATALOGUE);
     }
 
     /**
@@ -218,7 +220,8 @@ public final class FindingsTable implements AutoCloseable {
             messages.line("If a gap cannot be filled, make sure that a real consumer fails there, and look for the"
                     + " missing records on the followers' disks, which this command cannot see. Then "
                     + GROUPS_FIRST
-                    + ". These commands move a group (--wide shows all of them):");
+                    + ". These commands move a consumer group (--wide shows all of them). A Streams group needs"
+                    + " kafka-streams-groups.sh with --input-topic instead, and a share group kafka-share-groups.sh:");
             resets.forEach(command -> messages.line("    " + command));
         }
         warnings.forEach(warning -> messages.warning(warning));

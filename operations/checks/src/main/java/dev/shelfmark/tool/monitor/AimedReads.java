@@ -42,7 +42,7 @@ final class AimedReads {
             log.note("cannot tell whether the group " + aim.group() + " can read on in "
                     + aim.partition().topic()
                     + ". No timestamp leads to its segment, and a fetch shows nothing because " + fetch.detail());
-        } else if (fetch.result() == FetchProbe.Result.UNREADABLE) {
+        } else if (fetch.result() == FetchProbe.Result.FAILED || fetch.result() == FetchProbe.Result.OUT_OF_RANGE) {
             // A leader gives the same answer for an offset that has just expired.
             LogRange range = brokers.logRanges(Set.of(aim.partition())).get(aim.partition());
             if (range != null && offset >= range.start()) {

@@ -5,7 +5,9 @@ import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.FetchProbe;
+import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import java.util.List;
+import java.util.stream.LongStream;
 
 /**
  * Asks a leader whether offsets are really lost. The command may have been given a lagging copy of the bucket, whereas
@@ -15,9 +17,6 @@ import java.util.List;
  */
 record LeaderConfirmation(Brokers brokers, boolean trustsBucket) {
 
-    /** Each marker costs a read from the bucket. */
-    private static final int MOST_MARKERS = 20;
-
     /**
      * Returns whether a range counts as lost, or false if the leader serves it. Both ends are tried, because the range
      * may span many segments, and its beginning may just have expired.
@@ -26,36 +25,54 @@ record LeaderConfirmation(Brokers brokers, boolean trustsBucket) {
      * @throws CommandException if the leader must answer, but confirms nothing
      */
     boolean isLost(Coverage.Gap gap, boolean mustAnswer) {
-        List<FetchProbe> answers =
-                List.of(brokers.fetch(gap.partition(), gap.start()), brokers.fetch(gap.partition(), gap.last()));
-        if (answers.stream().anyMatch(FetchProbe::isServed)) {
+        List<FetchProbe> answers = askForEnds(gap);
+        boolean needsProof = mustAnswer && !trustsBucket;
+        if (needsProof
+                && !servesAny(gap, answers)
+                && answers.stream().anyMatch(each -> each.result() == FetchProbe.Result.FAILED)) {
+            if (!readsNeighbour(gap)) {
+                throw unconfirmed(
+                        gap, "the leader has not read a segment next to them either, so its bucket may be down");
+            }
+            // An outage may have ended just before the neighbour was read.
+            answers = askForEnds(gap);
+        }
+        if (servesAny(gap, answers)) {
             return false;
         }
         for (FetchProbe answer : answers) {
-            if (answer.result() == FetchProbe.Result.UNKNOWN && mustAnswer && !trustsBucket) {
-                throw CommandException.refused("the leader has not confirmed the loss of "
-                                + gap + ", so nothing was changed. The reason is that "
-                                + answer.detail())
-                        .withSteps(List.of(
-                                "If the leader cannot be asked, " + ClusterIdentity.CHECK_FIRST
-                                        + ", and add --trust-bucket.",
-                                "Otherwise, remove the cause, and run the same command again."));
+            if (needsProof && answer.result() == FetchProbe.Result.UNKNOWN) {
+                throw unconfirmed(gap, answer.detail());
             }
         }
         return true;
     }
 
-    /**
-     * Returns where the transaction markers begin that directly precede a gap, or else the gap's start. An application
-     * that commits the offset after its last record stays in front of such markers, although it has read everything.
-     */
-    long startOfMarkersBefore(Coverage.Gap gap) {
-        long start = gap.start();
-        while (start > Math.max(0, gap.start() - MOST_MARKERS)
-                && brokers.fetch(gap.partition(), start - 1).result() == FetchProbe.Result.MARKER) {
-            start--;
-        }
-        return start;
+    private List<FetchProbe> askForEnds(Coverage.Gap gap) {
+        return List.of(brokers.fetch(gap.partition(), gap.start()), brokers.fetch(gap.partition(), gap.last()));
+    }
+
+    /** A leader that passes the gap returns records too, but only those after it. */
+    private static boolean servesAny(Coverage.Gap gap, List<FetchProbe> answers) {
+        return answers.stream().anyMatch(answer -> answer.firstOffset() < gap.end());
+    }
+
+    /** Whether the leader can read from its bucket at all. Records from its disk would not show that. */
+    private boolean readsNeighbour(Coverage.Gap gap) {
+        long localStart = brokers.tieredOffsets(gap.partition()::equals)
+                .getOrDefault(gap.partition(), TieredOffsets.UNKNOWN)
+                .localStart();
+        return LongStream.of(gap.end(), gap.start() - 1)
+                .filter(offset -> offset >= 0)
+                .anyMatch(offset -> brokers.fetch(gap.partition(), offset).firstOffset() < localStart);
+    }
+
+    private static CommandException unconfirmed(Coverage.Gap gap, String why) {
+        return CommandException.refused("the leader has not confirmed the loss of " + gap
+                        + ", so nothing was changed. The reason is that " + why)
+                .withSteps(List.of(
+                        "If the leader cannot confirm it, " + ClusterIdentity.CHECK_FIRST + ", and add --trust-bucket.",
+                        "Otherwise, remove the cause, and run the same command again."));
     }
 
     /** Returns the error for a segment that seems to be lost, but that the leader serves. */

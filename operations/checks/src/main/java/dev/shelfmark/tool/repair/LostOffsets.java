@@ -3,6 +3,7 @@ package dev.shelfmark.tool.repair;
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
+import dev.shelfmark.audit.status.ClusterStatus;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.tool.check.CheckSession;
@@ -10,6 +11,7 @@ import dev.shelfmark.tool.check.finding.CheckSummary.Unexamined;
 import dev.shelfmark.tool.check.finding.CheckedPartition;
 import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
+import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.check.rules.GapRules;
 import dev.shelfmark.tool.check.run.BucketIndex;
 import dev.shelfmark.tool.check.run.CheckScope;
@@ -18,8 +20,11 @@ import dev.shelfmark.tool.check.snapshot.CatalogueMode;
 import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.cluster.Coverage.Position;
+import dev.shelfmark.tool.support.cluster.Statuses;
 import dev.shelfmark.tool.support.groups.GroupGuard;
-import dev.shelfmark.tool.support.groups.Loss;
+import dev.shelfmark.tool.support.groups.LostRange;
+import dev.shelfmark.tool.support.groups.PassingPlugin;
+import dev.shelfmark.tool.support.groups.Remedy;
 import dev.shelfmark.tool.support.groups.SkipOption;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.util.ArrayList;
@@ -35,8 +40,8 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the offsets that {@code --retire} and {@code --accept-data-loss} give up, and takes the consumer groups past
- * them before consumers can notice.
+ * Finds the offsets that {@code --retire} and {@code --accept-data-loss} give up. The brokers take consumers past a gap
+ * between two segments, and this class takes the groups past the other gaps before consumers can notice.
  *
  * <p>In a partition that is in use, consumers notice as soon as the row is retired, so the groups are moved first. In
  * a locked or paused partition, they notice only when tiered storage resumes. There, the groups are moved after the
@@ -51,18 +56,16 @@ final class LostOffsets {
     /** Null without brokers. */
     private final @Nullable GroupGuard guard;
 
-    /** The losses in partitions that are in use, in those that only the repair will lock, and in paused ones. */
-    private final List<Loss> inUse = new ArrayList<>();
+    /** The gaps in partitions that are in use, in those that only the repair will lock, and in paused ones. */
+    private final List<Coverage.Gap> inUse = new ArrayList<>();
 
-    private final List<Loss> toBeLocked = new ArrayList<>();
-    private final List<Loss> paused = new ArrayList<>();
+    private final List<Coverage.Gap> toBeLocked = new ArrayList<>();
+    private final List<Coverage.Gap> paused = new ArrayList<>();
 
-    /** The losses that every group has passed, unless the operator has accepted it. */
-    private final List<Loss> passed = new ArrayList<>();
+    /** The gaps that are safe for every group, unless the operator has accepted it. */
+    private final List<Coverage.Gap> cleared = new ArrayList<>();
 
-    /** The transaction markers directly before losses. A group that stands there has reached the loss. */
-    private final List<Loss> markers = new ArrayList<>();
-
+    private final List<GroupGuard.Recheck> rechecks = new ArrayList<>();
     private final Set<Object> examinedRows = new HashSet<>();
 
     LostOffsets(CheckSession session, ConsistencyChecker checker, RepairPolicy policy, SkipOption option) {
@@ -76,71 +79,77 @@ final class LostOffsets {
     /** Finds what the repair would give up, and has the leaders confirm it. Call this first. */
     void examine(List<CheckScope> scopes) {
         for (CheckScope scope : scopes) {
-            Map<Boolean, List<Coverage.Gap>> byPause = find(scope).stream()
+            List<Coverage.Gap> unpaused = scope.mode() == CatalogueMode.IN_USE ? inUse : toBeLocked;
+            find(scope).stream()
                     .filter(this::isConfirmed)
                     .map(GivenUp::gap)
-                    .collect(Collectors.partitioningBy(this::isPaused));
-            byPause.forEach((isPaused, gaps) -> {
-                List<Loss> unpaused = scope.mode() == CatalogueMode.IN_USE ? inUse : toBeLocked;
-                (isPaused ? paused : unpaused).addAll(lossesOf(gaps));
-                if (!isPaused) {
-                    markers.addAll(lossesOf(markersBefore(gaps)));
-                }
-            });
+                    .forEach(gap -> (isPaused(gap) ? paused : unpaused).add(gap));
         }
     }
 
-    /** Says what would be given up, lists the groups, and fails if one would skip intact records. */
+    /** Says what would be given up, and fails if a group would skip intact records. */
     void preview() {
-        List<Loss> readable = new ArrayList<>(inUse);
-        readable.addAll(toBeLocked);
-        readable.forEach(loss -> print("would give up ", loss));
-        paused.forEach(loss -> print("would give up ", loss));
-        if (guard != null) {
-            guard.requireNoSkips(withMarkers(readable));
-            guard.requireNoSkipsWhilePaused(paused);
+        List<Coverage.Gap> all =
+                Stream.of(inUse, toBeLocked, paused).flatMap(List::stream).toList();
+        if (guard == null || all.isEmpty()) {
+            return;
         }
-        if (!readable.isEmpty() || !paused.isEmpty()) {
-            session.progress().next("add --yes to move the stopped groups, and to give up these offsets");
-        }
+        print("would give up ", all);
+        session.progress()
+                .warning("if these offsets held the marker of an aborted transaction, read_committed consumers will"
+                        + " receive that transaction's records from the earlier segments");
+        guard.check(unpassed(all));
+        session.progress().next("add --yes to give up these offsets");
     }
 
-    /**
-     * Fails if a group would skip intact records. Where the leader has confirmed the loss, the stopped groups are moved
-     * even then, so that their applications need not wait for a group that is further back.
-     */
+    /** Fails if a group would skip intact records, and otherwise moves the stopped groups in the partitions in use. */
     void beforeRepair() {
         if (guard != null) {
-            guard.requireNoSkipsWhilePaused(paused);
-            guard.requireNoSkips(withMarkers(toBeLocked));
-            pass(guard, inUse);
+            guard.check(
+                    unpassed(Stream.concat(paused.stream(), toBeLocked.stream()).toList()));
+            clear(guard, inUse);
         }
     }
 
     /** Takes the groups past the gaps that remain in locked or paused partitions, whose rows have been repaired. */
     void beforeResuming(CheckScope scope) {
         if (guard != null) {
-            pass(guard, lossesOf(find(scope).stream().map(GivenUp::gap).toList()));
+            clear(guard, find(scope).stream().map(GivenUp::gap).toList());
         }
     }
 
-    private void pass(GroupGuard groups, List<Loss> losses) {
-        groups.moveStoppedGroups(withMarkers(losses));
-        groups.requirePassed(withMarkers(losses));
-        passed.addAll(losses);
+    private void clear(GroupGuard groups, List<Coverage.Gap> gaps) {
+        rechecks.add(groups.clear(unpassed(gaps)));
+        cleared.addAll(gaps);
     }
 
-    /** Says what was given up, looks at the groups again, and returns whether all are still past the losses. */
+    /** Says what was given up, looks at the groups again, and returns whether all are still safe. */
     boolean afterRepair() {
-        passed.forEach(loss -> print("gave up ", loss));
-        if (guard == null || passed.isEmpty()) {
-            return true;
-        }
-        boolean havePassed = guard.lookAgain(passed);
-        if (havePassed) {
-            session.progress().next("start the groups that you have stopped");
-        }
-        return havePassed;
+        print("gave up ", cleared);
+        return rechecks.stream().filter(recheck -> !recheck.isStillClear()).count() == 0;
+    }
+
+    /** Returns the ranges of the gaps that some running broker would not take consumers past. */
+    private List<LostRange> unpassed(List<Coverage.Gap> gaps) {
+        boolean allPass = gaps.stream().anyMatch(Coverage.Gap::isPassed) && allBrokersPassGaps();
+        Map<Boolean, List<Coverage.Gap>> byPause = gaps.stream()
+                .filter(gap -> !(allPass && gap.isPassed()))
+                .collect(Collectors.partitioningBy(this::isPaused));
+        List<LostRange> ranges = new ArrayList<>();
+        byPause.forEach((isPaused, some) -> Coverage.lostRanges(some, brokers())
+                .forEach(range ->
+                        ranges.add(isPaused && range.remedy() != Remedy.UPGRADE ? range.whilePaused() : range)));
+        return ranges;
+    }
+
+    private boolean allBrokersPassGaps() {
+        ClusterStatus status = checker.readStatus();
+        return status.whyHeartbeatsAreUnknown().isEmpty()
+                && Statuses.brokersWithout(
+                                brokers().registeredBrokers(),
+                                status.runningBrokers(),
+                                beat -> PassingPlugin.includes(beat.version()))
+                        .isEmpty();
     }
 
     /** Whether a change must be left to another run, because its segment went missing after {@link #examine}. */
@@ -150,9 +159,15 @@ final class LostOffsets {
                 && !examinedRows.contains(finding.identity());
     }
 
-    private void print(String verb, Loss loss) {
-        if (loss.start() < loss.end()) {
-            session.print(verb + loss);
+    private void print(String verb, List<Coverage.Gap> gaps) {
+        for (Coverage.Gap gap : gaps) {
+            if (gap.position() != Position.LOCAL) {
+                String atAnEnd = gap.isPassed()
+                        ? ""
+                        : ", at an end of the tiered log (docs/guides/repair.md#if-the-first-or-last-segment-is-lost)";
+                session.print(verb + "offsets " + gap.start() + " to " + gap.last() + " of "
+                        + gap.partition().topicPartition() + atAnEnd);
+            }
         }
     }
 
@@ -210,7 +225,7 @@ final class LostOffsets {
         // As long as a lost segment keeps its row, consumers wait in front of it.
         RangeSet<Long> kept = offsets(findings, policy::needsRetireOption);
         return findings.stream()
-                .filter(finding -> finding.cause() == FindingCause.GAP || finding.cause() == FindingCause.ONLY_LOCAL)
+                .filter(finding -> finding.kind() == FindingType.GAP || finding.cause() == FindingCause.ONLY_LOCAL)
                 .filter(gap -> policy.permits(Permission.ACCEPT_DATA_LOSS)
                         || ofRetired.intersects(GapRules.offsetsOf(gap))
                         || (policy.isRetirable(gap.place()) && isListed))
@@ -233,17 +248,18 @@ final class LostOffsets {
                         finding.place().topic()),
                 range.lowerEndpoint(),
                 range.upperEndpoint(),
-                finding.cause() == FindingCause.ONLY_LOCAL ? Position.LOCAL : Position.BETWEEN_SEGMENTS);
-    }
-
-    private List<Loss> lossesOf(List<Coverage.Gap> gaps) {
-        return gaps.isEmpty() ? List.of() : Coverage.losses(gaps, brokers());
+                switch (finding.cause()) {
+                    case ONLY_LOCAL -> Position.LOCAL;
+                    case INNER_GAP -> Position.BETWEEN_SEGMENTS;
+                    default -> Position.AT_AN_END;
+                });
     }
 
     /** A leader may serve a gap that has no row, for example in a topic that was once compacted. Groups get past it. */
     private boolean isConfirmed(GivenUp givenUp) {
         Coverage.Gap gap = givenUp.gap();
-        if (gap.position() == Position.LOCAL || leaders().isLost(gap, !isPaused(gap))) {
+        LeaderConfirmation leader = new LeaderConfirmation(brokers(), session.trustsBucket());
+        if (gap.position() == Position.LOCAL || leader.isLost(gap, !isPaused(gap))) {
             return true;
         }
         if (givenUp.hasRow()) {
@@ -255,26 +271,6 @@ final class LostOffsets {
     private boolean isPaused(Coverage.Gap gap) {
         PartitionKey key = KafkaMapping.key(checker.clusterId(), gap.partition());
         return !checker.isInUse() || !checker.topics().quarantinesOf(key).isEmpty();
-    }
-
-    private List<Coverage.Gap> markersBefore(List<Coverage.Gap> gaps) {
-        return gaps.stream()
-                .filter(gap -> gap.position() != Position.LOCAL)
-                .map(gap -> new Coverage.Gap(
-                        gap.partition(), leaders().startOfMarkersBefore(gap), gap.start(), gap.position()))
-                .filter(before -> before.start() < before.end())
-                .toList();
-    }
-
-    private List<Loss> withMarkers(List<Loss> losses) {
-        Stream<Loss> adjacent = markers.stream()
-                .filter(before -> losses.stream()
-                        .anyMatch(loss -> loss.partition().equals(before.partition()) && loss.start() == before.end()));
-        return Stream.concat(losses.stream(), adjacent).toList();
-    }
-
-    private LeaderConfirmation leaders() {
-        return new LeaderConfirmation(brokers(), session.trustsBucket());
     }
 
     private Brokers brokers() {

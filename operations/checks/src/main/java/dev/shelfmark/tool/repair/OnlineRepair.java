@@ -34,6 +34,6 @@ record OnlineRepair(CheckSession session, ConsistencyChecker checker, RepairPoli
 
     private ExitCode exitCode(RepairPlan plan) {
         plan.unfinished().forEach(session::print);
-        return plan.isResolved() ? ExitCode.OK : ExitCode.REFUSED;
+        return plan.isResolved(checker) ? ExitCode.OK : ExitCode.REFUSED;
     }
 }

@@ -371,7 +371,7 @@ final class PartitionRepair implements Repair {
     private ExitCode finish(RepairPlan planOfOthers) {
         failures.addAll(planOfOthers.unfinished());
         failures.stream().distinct().forEach(session::print);
-        return failures.isEmpty() && planOfOthers.isResolved() ? ExitCode.OK : ExitCode.REFUSED;
+        return failures.isEmpty() && planOfOthers.isResolved(checker) ? ExitCode.OK : ExitCode.REFUSED;
     }
 
     private static List<PartitionKey> keysOf(List<CheckedPartition> partitions) {

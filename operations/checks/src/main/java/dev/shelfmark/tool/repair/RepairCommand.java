@@ -39,7 +39,7 @@ import picocli.CommandLine.Option;
                     + " refuse it, tiered storage is paused until the recovery is complete"
                     + " (docs/guides/recovery.md). In both cases, the command needs the brokers and the bucket.",
             "Needs the owner's privileges. If the command is interrupted, run it again. The exit"
-                    + " code is 1 if something needs your decision, if records still cannot be read, or if"
+                    + " code is 1 if something needs your decision, if records that you have not given up cannot be read, or if"
                     + " something could not be examined."
         },
         footer = {
@@ -65,8 +65,8 @@ public final class RepairCommand extends ToolCommand {
             split = ",",
             description = "Retire the finished rows of these topics (names, patterns or ids) if their objects are"
                     + " lost, their topic is deleted or no longer tiered, or their records are not in the log."
-                    + " For a lost segment, the command first asks the leader, and moves the stopped consumer groups"
-                    + " past the gap. Kafka may then move the log start offset permanently, so first "
+                    + " For a lost segment, the command first asks the leader, and protects the consumer groups"
+                    + " unless the brokers take them past the gap. Kafka may then move the log start offset permanently, so first "
                     + ClusterIdentity.CHECK_FIRST + ".")
     private List<String> retire = new ArrayList<>();
 
@@ -80,7 +80,7 @@ public final class RepairCommand extends ToolCommand {
             names = "--accept-data-loss",
             paramLabel = "CLUSTER",
             description = "Resume tiered storage even though records are missing. Give the cluster's id to confirm"
-                    + " that you accept their loss. The stopped consumer groups are moved past the gaps.")
+                    + " that you accept their loss. The consumer groups are protected as with --retire.")
     private @Nullable String acceptDataLoss;
 
     @Option(

@@ -6,6 +6,7 @@ import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.finding.FindingCause.Remedy;
 import dev.shelfmark.tool.check.finding.FindingCause.Severity;
+import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.check.rules.ExpiredRows;
 import dev.shelfmark.tool.check.run.ConsistencyChecker;
 import dev.shelfmark.tool.check.snapshot.KnownTopic;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param topicsWithExpiredRows the ids of the topics with rows that are left to the brokers' retention
  * @param unfinished a line for each thing that the operator still has to do, although tiered storage may resume
  * @param losses the causes of data loss that remain after the repair
+ * @param hasUnexpectedLoss whether a loss remains other than the gaps in the topics of {@code --retire}
  * @param notApplied how many changes could not be applied
  */
 record RepairPlan(
@@ -43,17 +45,20 @@ record RepairPlan(
         Set<UUID> topicsWithExpiredRows,
         List<String> unfinished,
         List<FindingCause> losses,
+        boolean hasUnexpectedLoss,
         long notApplied) {
 
     /** Whether the repair of a catalogue in use leaves nothing for the operator to decide. */
-    boolean isResolved() {
+    boolean isResolved(ConsistencyChecker checker) {
+        // Without the bucket, nothing shows that a gap cannot be filled.
+        boolean areLossesExpected = checker.bucketIndex() == null ? losses.isEmpty() : !hasUnexpectedLoss;
         return notApplied == 0
                 && reasonToRecover == null
                 && summary.coversAllOffsets()
                 && !summary.omitted(Unexamined.OBJECTS)
                 && topicsToRetire.isEmpty()
                 && unfinished.isEmpty()
-                && (losses.isEmpty() || policy.permits(Permission.ACCEPT_DATA_LOSS));
+                && (areLossesExpected || policy.permits(Permission.ACCEPT_DATA_LOSS));
     }
 
     /** Whether finished rows remain whose segments the bucket or the brokers' log lacks. */
@@ -107,7 +112,15 @@ record RepairPlan(
         List<FindingCause> all =
                 Stream.concat(losses.stream(), Stream.of(cause)).distinct().toList();
         return new RepairPlan(
-                policy, summary, reasonToRecover, topicsToRetire, topicsWithExpiredRows, unfinished, all, notApplied);
+                policy,
+                summary,
+                reasonToRecover,
+                topicsToRetire,
+                topicsWithExpiredRows,
+                unfinished,
+                all,
+                true,
+                notApplied);
     }
 
     /** Collects a plan without keeping the findings, of which there may be millions. */
@@ -119,6 +132,7 @@ record RepairPlan(
         private final Set<String> unfinished = new TreeSet<>();
         private final Set<FindingCause> losses = EnumSet.noneOf(FindingCause.class);
         private @Nullable Finding reasonToRecover;
+        private boolean hasUnexpectedLoss;
         private long notApplied;
 
         Builder(RepairPolicy policy) {
@@ -168,6 +182,7 @@ record RepairPlan(
             }
             if (finding.cause().severity() == Severity.LOSS) {
                 losses.add(finding.cause());
+                hasUnexpectedLoss |= finding.kind() != FindingType.GAP || !policy.isRetirable(finding.place());
             }
         }
 
@@ -189,6 +204,7 @@ record RepairPlan(
                     Set.copyOf(topicsWithExpiredRows),
                     List.copyOf(unfinished),
                     List.copyOf(losses),
+                    hasUnexpectedLoss,
                     notApplied);
         }
     }

@@ -47,7 +47,7 @@ final class AnyPartitionTest extends TieredCluster {
         assertThat(repair(" --yes").exits(1).err())
                 .contains("command: shelfmark repair --retire " + odd.topic(), "add --retire " + odd.topic());
 
-        repair(" --yes --retire *").exits(1);
+        repair(" --yes --retire *").exits(0);
 
         assertThat(odd.summary().liveSegments()).isEqualTo(2);
         assertThat(others).allMatch(partition -> partition.summary().liveSegments() == 1);

@@ -9,14 +9,19 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.check.TieredCluster;
 import dev.shelfmark.tool.support.kafka.FetchProbe;
+import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.MemoryGroups;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Giving up offsets 100 to 199 must cost the consumer groups only those records. */
 final class GroupsFirstTest extends TieredCluster {
@@ -35,53 +40,169 @@ final class GroupsFirstTest extends TieredCluster {
         localStart(300);
     }
 
-    @Test
-    void aGroupFurtherBackKeepsTheRowButNotAStoppedGroupWaiting() {
-        row(lost);
-        groups.commit("nightly", PARTITION, 0);
-        groups.commit("billing", PARTITION, 100);
-
-        assertThat(repair(" --retire orders").exits(1).err()).contains("nightly is at offset 0 of orders-7");
-        assertThat(groups.offset("billing", PARTITION)).isEqualTo(100);
-
-        assertThat(repair(RETIRE).exits(1).err()).contains("Let nightly read up to", "--accept-skipping nightly");
-        assertThat(state(lost)).isEqualTo(COPY_SEGMENT_FINISHED);
-        assertThat(groups.offset("billing", PARTITION)).isEqualTo(200);
-
-        groups.commit("nightly", PARTITION, 100);
-        groups.onAwaitCommits = () -> assertThat(state(lost)).isEqualTo(COPY_SEGMENT_FINISHED);
-        assertThat(repair(RETIRE).exits(1).err()).contains("gave up offsets 100 to 199 of orders-7");
-        assertThat(state(lost)).isEqualTo(DELETE_SEGMENT_FINISHED);
-        assertThat(groups.offset("nightly", PARTITION)).isEqualTo(200);
+    private void runs(int broker) {
+        heartbeat(broker, 1);
+        shell.brokers.settings.put(
+                broker,
+                Map.of("remote.log.metadata.manager.class.name", "dev.shelfmark.CatalogueRemoteLogMetadataManager"));
     }
 
     @Test
-    void theSameCommandMovesAnAcceptedGroupOnceItHasReachedTheGap() {
+    void anInnerSegmentIsGivenUpWhileAllGroupsKeepRunning() {
+        row(lost);
+        runs(1);
+        groups.commit("nightly", PARTITION, 0);
+        groups.commit("billing", PARTITION, 100);
+        groups.running.add("billing");
+        groups.whyIncomplete = Optional.of("this login lacks Describe on the cluster");
+
+        assertThat(repair(" --retire orders").exits(0).err())
+                .contains("would give up offsets 100 to 199 of orders-7\n", "the marker of an aborted transaction");
+        assertThat(state(lost)).isEqualTo(COPY_SEGMENT_FINISHED);
+
+        assertThat(repair(RETIRE).exits(0).err()).contains("gave up offsets 100 to 199 of orders-7");
+        assertThat(state(lost)).isEqualTo(DELETE_SEGMENT_FINISHED);
+        assertThat(groups.offset("billing", PARTITION)).isEqualTo(100);
+
+        repair(RETIRE).exits(0);
+        repair(" --yes --retire others").exits(1);
+        Shell.Result check = check("").exits(1);
+        assertThat(check.err()).contains("takes consumers past a gap between two segments");
+        assertThat(check.out()).as("one row, without a command").matches("[^\n]*\nGAP,[^\n]*,100,199,[^\n]*,\\s*");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRunningBrokerWithAnOlderOrUnknownPluginKeepsTheGuard(boolean hasHeartbeat) {
+        row(lost);
+        runs(1);
+        shell.brokers.registered = Map.of(1, true, 2, true, 3, false);
+        plugin = "0.10.0";
+        heartbeat(3, 1);
+        if (hasHeartbeat) {
+            runs(2);
+        }
+        groups.commit("nightly", PARTITION, 0);
+
+        assertThat(repair(RETIRE).exits(1).err()).contains("Upgrade the plugin on all brokers to 0.11.0");
+        assertThat(state(lost)).isEqualTo(COPY_SEGMENT_FINISHED);
+
+        plugin = "0.11.0";
+        runs(2);
+        repair(RETIRE).exits(0);
+    }
+
+    @Test
+    void withAnOlderPluginTheSameCommandMovesAnAcceptedGroupOnceItHasReachedTheGap() {
         row(upload(lost, "indexes", "rsm-manifest"));
         groups.commit("nightly", PARTITION, 0);
 
-        repair(RETIRE + " --accept-skipping nightly").exits(1);
+        repair(RETIRE + " --accept-skipping nightly").exits(0);
         assertThat(state(lost)).isEqualTo(DELETE_SEGMENT_FINISHED);
         assertThat(groups.offset("nightly", PARTITION)).isZero();
 
         groups.commit("nightly", PARTITION, 100);
-        repair(RETIRE).exits(1);
+        repair(RETIRE).exits(0);
         assertThat(groups.offset("nightly", PARTITION)).isEqualTo(200);
     }
 
     @Test
-    void aGroupThatOnlyLacksTransactionMarkersHasReachedTheSegment() {
+    void aLastSegmentWaitsForTheNextUploadEvenIfThatIsStillOnDisk() {
+        whole(lost);
+        SegmentRecord last = row(upload(segment(300, 399), "indexes", "rsm-manifest"));
+        localStart(400);
+        runs(1);
+        groups.commit("nightly", PARTITION, 0);
+
+        assertThat(repair(RETIRE).exits(1).err()).contains("Wait for the partition's next upload, or force one");
+        assertThat(state(last)).isEqualTo(COPY_SEGMENT_FINISHED);
+
+        whole(segment(400, 499));
+        repair(RETIRE).exits(0);
+        assertThat(groups.offset("nightly", PARTITION)).isZero();
+    }
+
+    @Test
+    void aGapThatContinuesOnTheLeadersDiskIsNotPassed() {
         row(lost);
-        shell.brokers.fetchResults = offset -> offset >= 100
-                ? FetchProbe.Result.UNREADABLE
-                : offset >= 98 ? FetchProbe.Result.MARKER : FetchProbe.Result.SERVED;
-        groups.commit("streams", PARTITION, 98);
-        groups.commit("nightly", PARTITION, 97);
+        localStart(150);
+        runs(1);
+        groups.commit("nightly", PARTITION, 0);
 
-        repair(RETIRE).exits(1);
+        assertThat(repair(RETIRE).exits(1).err()).contains("Give nightly auto.offset.reset=none");
+        assertThat(state(lost)).isEqualTo(COPY_SEGMENT_FINISHED);
+    }
 
-        assertThat(groups.offset("streams", PARTITION)).isEqualTo(200);
-        assertThat(groups.offset("nightly", PARTITION)).isEqualTo(97);
+    @Test
+    void theGroupsInAFirstSegmentAreStoppedAndMoved() {
+        row(lost);
+        shell.brokers.logRanges.put(PARTITION, new LogRange(100, 2, 300));
+        runs(1);
+        groups.commit("billing", PARTITION, 110);
+        groups.running.add("billing");
+
+        assertThat(repair(RETIRE).exits(1).err()).contains("Stop billing now");
+
+        groups.running.clear();
+        groups.onAwaitCommits = () -> assertThat(state(lost)).isEqualTo(COPY_SEGMENT_FINISHED);
+        repair(RETIRE).exits(0);
+        assertThat(groups.offset("billing", PARTITION)).isEqualTo(200);
+    }
+
+    @Test
+    void aPassedGapNextToTheSegmentIsNotTakenForServedRecords() {
+        row(lost);
+        whole(segment(400, 499));
+        SegmentRecord beforeTheOldGap = row(segment(300, 349));
+        localStart(500);
+        shell.brokers.passesTo = 400;
+        shell.brokers.fetchResults = offset -> offset >= 350 && offset < 400
+                ? FetchProbe.Result.PASSED
+                : offset / 100 % 2 == 1 ? FetchProbe.Result.FAILED : FetchProbe.Result.SERVED;
+
+        assertThat(repair(RETIRE).exits(0).err()).contains("gave up offsets 300 to 399");
+
+        assertThat(state(beforeTheOldGap)).isEqualTo(DELETE_SEGMENT_FINISHED);
+    }
+
+    @Test
+    void aSegmentIsServedEvenIfCompactionHasRemovedItsFirstAndLastRecords() {
+        row(lost);
+        shell.brokers.passesTo = 150;
+        shell.brokers.fetchResults = offset -> FetchProbe.Result.PASSED;
+
+        assertThat(repair(RETIRE).exits(1).err()).contains("still serves");
+    }
+
+    @Test
+    void anOutageOfTheLeadersBucketConfirmsNoLoss() {
+        row(lost);
+        localStart(200);
+        shell.brokers.fetchResults = offset -> offset < 200 ? FetchProbe.Result.FAILED : FetchProbe.Result.SERVED;
+        assertThat(repair(RETIRE).exits(1).err()).contains("its bucket may be down");
+
+        AtomicInteger asked = new AtomicInteger();
+        shell.brokers.fetchResults =
+                offset -> asked.incrementAndGet() <= 2 ? FetchProbe.Result.FAILED : FetchProbe.Result.SERVED;
+        assertThat(repair(RETIRE).exits(1).err()).contains("still serves");
+        assertThat(state(lost)).isEqualTo(COPY_SEGMENT_FINISHED);
+
+        shell.brokers.fetchResults = offset -> offset / 100 == 1 ? FetchProbe.Result.FAILED : FetchProbe.Result.SERVED;
+        repair(RETIRE).exits(0);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"THE_PARTITION", "THE_CLUSTER"})
+    void aRecoveryLeavesTheGroupsBeforeAnInnerGapAlone(Paused paused) {
+        makeTheRepairPause(paused);
+        runs(1);
+        groups.commit("nightly", PARTITION, 0);
+        groups.commit("billing", PARTITION, 100);
+        groups.running.add("billing");
+
+        repair(" --yes" + LOSE).exits(0);
+
+        assertThat(state()).isEqualTo(ClusterState.READY);
     }
 
     @Test
@@ -116,7 +237,7 @@ final class GroupsFirstTest extends TieredCluster {
         assertThat(repair(RETIRE).exits(1).err()).contains("--trust-bucket");
         assertThat(state(lost)).isEqualTo(COPY_SEGMENT_FINISHED);
 
-        repair(RETIRE + " --trust-bucket").exits(1);
+        repair(RETIRE + " --trust-bucket").exits(0);
         assertThat(state(lost)).isEqualTo(DELETE_SEGMENT_FINISHED);
     }
 
@@ -152,7 +273,7 @@ final class GroupsFirstTest extends TieredCluster {
 
         localStart(500);
         assertThat(repair("").exits(1).err()).contains("add --retire orders");
-        repair(RETIRE).exits(1);
+        repair(RETIRE).exits(0);
         assertThat(state(young)).isEqualTo(DELETE_SEGMENT_FINISHED);
     }
 
@@ -170,12 +291,12 @@ final class GroupsFirstTest extends TieredCluster {
 
     @ParameterizedTest
     @EnumSource(names = {"THE_PARTITION", "THE_CLUSTER"})
-    void aRecoveryResumesOnlyWithTheAcceptedGroups(Paused paused) {
+    void withAnOlderPluginARecoveryResumesOnlyWithTheAcceptedGroups(Paused paused) {
         makeTheRepairPause(paused);
         groups.commit("nightly", PARTITION, 0);
         groups.commit("billing", PARTITION, 100);
 
-        assertThat(withoutPausing(() -> repair(" --yes" + LOSE)).exits(1).err()).contains("--accept-skipping nightly");
+        assertThat(withoutPausing(() -> repair(" --yes" + LOSE)).exits(1).err()).contains("Upgrade the plugin");
 
         repair(" --yes" + LOSE + " --accept-skipping nightly").exits(0);
         assertThat(state()).isEqualTo(ClusterState.READY);

@@ -73,8 +73,8 @@ final class RepairCommandTest extends TieredCluster {
 
         assertThat(repair(" --yes --retire others").exits(1).err())
                 .contains("1 x MISSING_OBJECT", "add --retire orders");
-        repair(" --retire orders").exits(1);
-        repair(" --retire orders --dry-run").exits(1);
+        repair(" --retire orders").exits(0);
+        repair(" --retire orders --dry-run").exits(0);
         assertThat(repair(" --retire orders --dry-run --yes").exits(2).err()).contains("either --yes or --dry-run");
         assertThat(state(lost)).isEqualTo(COPY_SEGMENT_FINISHED);
 
@@ -434,13 +434,14 @@ final class RepairCommandTest extends TieredCluster {
     }
 
     @Test
-    void gapLeftByRetiringFailsTheRepairAndGetsTheOnlyAdvice() {
+    void gapLeftByRetiringGetsTheOnlyAdviceAndFailsOnlyARepairWithoutTheBucket() {
         row(segment(100, 199));
         localStart(200);
 
-        assertThat(repair(" --yes --retire orders --trust-bucket").exits(1).err())
+        assertThat(repair(" --yes --retire orders --trust-bucket").exits(0).err())
                 .contains("repaired 1", "1 x MISSING_OBJECT", "found no usable segment for these offsets")
                 .doesNotContain(FindingCause.ROW_WITHOUT_OBJECT.kind().advice());
+        shell.runConfigured("repair --yes --retire orders" + BROKERS).exits(1);
         repair(" --yes" + LOSE).exits(0);
     }
 

@@ -59,7 +59,7 @@ final class WrongEvidenceTest extends TieredCluster {
     void ifTheNewestSegmentIsReallyLostTheRowsAreAddedOnceItIsGivenUp() {
         AuditFixture payments = bucketOfARunningCopy();
 
-        repair(" --yes --trust-bucket --retire orders").exits(1);
+        repair(" --yes --trust-bucket --retire orders").exits(0);
 
         assertThat(payments.summary().liveSegments()).isEqualTo(2);
     }

@@ -87,7 +87,7 @@ class HiddenGroupsBrokerTest {
             grant(cluster, ResourceType.GROUP, "billing", AclOperation.READ);
             grant(cluster, ResourceType.TOPIC, "orders", AclOperation.READ);
             soon(() -> assertThat(brokers.fetch(id, 0).result()).isEqualTo(FetchProbe.Result.SERVED));
-            assertThat(brokers.fetch(id, MARKER).result()).isEqualTo(FetchProbe.Result.MARKER);
+            assertThat(brokers.fetch(id, MARKER).result()).isEqualTo(FetchProbe.Result.SERVED);
             assertThat(groups.move(billing, Map.of(orders, 2L))).isTrue();
             assertThat(groups.list(asked).groups().get(0).offsets()).containsEntry(orders, 2L);
         }

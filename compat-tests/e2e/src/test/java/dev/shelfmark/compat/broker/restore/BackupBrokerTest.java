@@ -283,7 +283,7 @@ class BackupBrokerTest {
         /** The groups that have caught up are no obstacle, and an accepted one loses only what has expired. */
         void resumeRetention() {
             assertThat(follow(lost.run(Step.FINISH).exits(0)).exits(1).output())
-                    .contains("slow is at offset " + TAKEN, "    --accept-skipping slow\n");
+                    .contains("slow is at offset " + TAKEN, "Let slow read up to");
             assertThat(orders.offsets(0).start()).isZero();
 
             lost.run(Step.RETENTION, "--accept-skipping=slow").exits(0);

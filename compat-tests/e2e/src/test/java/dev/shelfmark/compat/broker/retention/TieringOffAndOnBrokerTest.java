@@ -119,7 +119,7 @@ final class TieringOffAndOnBrokerTest {
             assertThat(run("check --topic overtaken --age 0s" + brokersAndBucket(topic.cluster()))
                             .exits(1)
                             .output())
-                    .contains("--to-offset " + afterTheGap + " ", "repair.md#move-consumers-past-a-gap");
+                    .contains("1 x GAP", " to " + (afterTheGap - 1));
             var before = Map.of(topic.partition(0), RecordsToDelete.beforeOffset(afterTheGap));
             Kafka.answer(topic.cluster().admin().deleteRecords(before).all(), "deleting records");
             ledger.verify(topic.offsets(0).start(), "read_uncommitted");

@@ -18,10 +18,17 @@ public enum Advice {
 
     /** Describes the problem and its consequences, in whole sentences. */
     public String meaning(FindingType kind) {
-        return this == WITHOUT_CATALOGUE && kind == FindingType.OUTDATED_ROWS
-                ? "Events are missing from Kafka's metadata topic, so brokers do not know about some"
-                        + " segments of a partition."
-                : kind.meaning();
+        if (this == WITH_CATALOGUE) {
+            return kind.meaning();
+        }
+        return switch (kind) {
+            case OUTDATED_ROWS ->
+                "Events are missing from Kafka's metadata topic, so brokers do not know about some segments of a partition.";
+            case GAP ->
+                "Some tiered offsets are not in any readable segment. Consumers that reach the gap skip ahead or keep"
+                        + " starting over, and at either end of the tiered log, Kafka may drop those offsets permanently.";
+            default -> kind.meaning();
+        };
     }
 
     /** Returns the command that repairs a finding with this cause; empty if there is none. */

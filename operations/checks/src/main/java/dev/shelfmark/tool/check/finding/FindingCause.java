@@ -70,6 +70,8 @@ public enum FindingCause {
     ABANDONED_OBJECTS(FindingType.OUTSIDE_LOG, Severity.WARNING, Remedy.CLEAN_IF_NAMED),
     ONLY_LOCAL(FindingType.ONLY_LOCAL, Severity.LOSS, Remedy.BY_HAND),
     GAP(FindingType.GAP, Severity.LOSS, Remedy.BY_HAND),
+    /** A gap between two segments, which the plugin takes consumers past. */
+    INNER_GAP(FindingType.GAP, Severity.LOSS, Remedy.BY_HAND),
     /** The records fail their CRC, or do not match the size, offsets or leader epochs in their row. */
     DAMAGED_RECORDS(FindingType.DAMAGED_SEGMENT, Severity.LOSS, Remedy.BY_HAND),
     /**

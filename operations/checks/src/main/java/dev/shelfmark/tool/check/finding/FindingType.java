@@ -3,6 +3,7 @@ package dev.shelfmark.tool.check.finding;
 import dev.shelfmark.audit.status.NextSteps;
 import dev.shelfmark.tool.support.cluster.ClusterIdentity;
 import dev.shelfmark.tool.support.cluster.StaleOffsets;
+import dev.shelfmark.tool.support.groups.PassingPlugin;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -54,7 +55,7 @@ public enum FindingType {
             "First " + ClusterIdentity.CHECK_FIRST
                     + ". If the prefix is correct too, restore the objects from an earlier"
                     + " version or a copy. As a last resort, retire the row, which leaves a gap or permanently moves the"
-                    + " log start offset. The repair takes the consumer groups past the segment first."),
+                    + " log start offset. The repair makes sure that no consumer group loses other records."),
     DAMAGED_SEGMENT(
             "A segment's objects are damaged or unreadable. Consumers that reach the segment may get"
                     + " stuck, skip records, or see aborted records.",
@@ -80,12 +81,12 @@ public enum FindingType {
                     + " avoid leader changes. Then follow"
                     + " docs/guides/repair.md#save-records-that-only-the-brokers-have."),
     GAP(
-            "Some tiered offsets are not in any readable segment. Consumers that reach the gap skip"
-                    + " ahead or keep starting over. If the gap is at either end of the tiered log, Kafka may"
-                    + " drop those offsets permanently at the next leader change.",
+            "Some tiered offsets are not in any readable segment. The plugin (" + PassingPlugin.VERSION + " or newer)"
+                    + " takes consumers past a gap between two segments. If the gap is at either end of the tiered"
+                    + " log, Kafka may drop those offsets permanently at the next leader change.",
             "Run 'shelfmark check' with --bucket to look for the objects. If they exist, follow"
-                    + " docs/guides/repair.md. If they are gone, the command shows how to move"
-                    + " consumers past the gap."),
+                    + " docs/guides/repair.md. If they are gone, and the gap is at an end, the command shows how to"
+                    + " move consumers past it."),
     LATE_REPLICA(
             "A replica lacks the leader epochs of the partition's first records. While it leads, consumers cannot"
                     + " read those records, and Kafka deletes them unless the plugin holds the replica back.",

@@ -46,8 +46,9 @@ public final class AbandonedEpochCheck {
      *
      * @param end the offset after the epoch's last tiered record, or the first offset in a later epoch's segment or on
      *     the leader's disk, whichever is lowest
+     * @param isFollowed whether a later epoch's segment starts no later than the leader's disk
      */
-    private record UnprovedEnd(Finding.Place place, TopicPartition partition, int epoch, long end) {
+    private record UnprovedEnd(Finding.Place place, TopicPartition partition, int epoch, long end, boolean isFollowed) {
         Uuid topicId() {
             return Uuid.fromString(place.topicId());
         }
@@ -91,6 +92,8 @@ public final class AbandonedEpochCheck {
             }
         }
         long laterRecordsStart = Objects.requireNonNull(snapshot.tiered()).localStart();
+        long localStart = laterRecordsStart;
+        boolean isFollowed = false;
         int round = 0;
         for (Map.Entry<Integer, Long> epoch : ends.descendingMap().entrySet()) {
             long end = Math.min(epoch.getValue(), laterRecordsStart);
@@ -100,9 +103,14 @@ public final class AbandonedEpochCheck {
                 }
                 rounds.get(round++)
                         .add(new UnprovedEnd(
-                                snapshot.place(), snapshot.partition().topicPartition(), epoch.getKey(), end));
+                                snapshot.place(),
+                                snapshot.partition().topicPartition(),
+                                epoch.getKey(),
+                                end,
+                                isFollowed));
             }
             laterRecordsStart = Math.min(laterRecordsStart, Objects.requireNonNull(starts.get(epoch.getKey())));
+            isFollowed |= Objects.requireNonNull(starts.get(epoch.getKey())) <= localStart;
         }
     }
 
@@ -167,7 +175,8 @@ public final class AbandonedEpochCheck {
                 + ". They are only in segments of leader epoch " + doubt.epoch()
                 + ", but the leader says that this epoch ends before offset " + realEnd
                 + ". If the topic was once compacted, these offsets may simply be empty";
-        return Optional.of(Finding.of(FindingCause.GAP, doubt.place(), detail)
+        FindingCause cause = doubt.isFollowed() && start > log.start() ? FindingCause.INNER_GAP : FindingCause.GAP;
+        return Optional.of(Finding.of(cause, doubt.place(), detail)
                 .withOffsets(start, end, null)
                 .withAction(new Finding.MoveConsumers()));
     }

@@ -29,8 +29,8 @@ public final class GapRules {
 
     /** Replaces the usual advice, which is to search the bucket. */
     private static final String AFTER_SEARCH = "The command found no usable segment for these offsets in the bucket."
-            + " Keep the objects that other findings name, and restore missing ones if you can. Otherwise, see"
-            + " docs/guides/repair.md#move-consumers-past-a-gap.";
+            + " Keep the objects that other findings name, and restore missing ones if you can. Otherwise,"
+            + " docs/guides/repair.md#move-consumers-past-a-gap says when consumers need your help.";
 
     private GapRules() {}
 
@@ -118,7 +118,7 @@ public final class GapRules {
                 ? Objects.requireNonNull(snapshot.tiered()).localStart()
                 : Long.MAX_VALUE;
         List<Finding> findings = new ArrayList<>();
-        for (Coverage.Gap gap : Coverage.splitAt(localStart, snapshot.partition(), start, end + 1)) {
+        for (Coverage.Gap gap : Coverage.splitAt(localStart, snapshot.partition(), start, end + 1, end + 1)) {
             findings.add(finding(snapshot, gap, epoch));
         }
         return findings;
@@ -164,12 +164,14 @@ public final class GapRules {
     }
 
     private static Finding finding(PartitionSnapshot snapshot, Coverage.Gap gap, @Nullable Integer epoch) {
-        FindingCause cause = gap.position() == Coverage.Position.LOCAL ? FindingCause.ONLY_LOCAL : FindingCause.GAP;
+        FindingCause ifRemote =
+                gap.isPassed() && gap.start() > snapshot.log().start() ? FindingCause.INNER_GAP : FindingCause.GAP;
+        FindingCause cause = gap.position() == Coverage.Position.LOCAL ? FindingCause.ONLY_LOCAL : ifRemote;
         Finding finding = Finding.of(
                         cause,
                         snapshot.place(),
                         "no readable segment holds offsets " + gap.start() + " to " + gap.last())
                 .withOffsets(gap.start(), gap.last(), epoch);
-        return cause == FindingCause.GAP && snapshot.objects() != null ? finding.withAdvice(AFTER_SEARCH) : finding;
+        return cause == ifRemote && snapshot.objects() != null ? finding.withAdvice(AFTER_SEARCH) : finding;
     }
 }

@@ -3,7 +3,6 @@ package dev.shelfmark.tool.restore.cluster;
 import dev.shelfmark.tool.restore.files.SettingsBackup;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,17 +12,15 @@ import org.jspecify.annotations.Nullable;
  * @param included the names or ids of topics whose segments are restored although the backup does not vouch for them
  * @param partitionCounts the number of partitions, by topic name
  * @param shareGroups the share groups that a {@link SettingsBackup} of format 2 lacks; null if the operator has not said
- * @param maySkip whether the operator accepts that a group stands before a gap
  */
 record Choices(
         Set<String> excluded,
         Set<String> included,
         Map<String, Integer> partitionCounts,
         @Nullable Set<String> shareGroups,
-        Set<Loss> accepted,
-        Predicate<String> maySkip) {
+        Set<Loss> accepted) {
 
-    static final Choices NONE = new Choices(Set.of(), Set.of(), Map.of(), null, Set.of(), group -> false);
+    static final Choices NONE = new Choices(Set.of(), Set.of(), Map.of(), null, Set.of());
 
     /** What a restore gives up only if the operator accepts it. */
     enum Loss {

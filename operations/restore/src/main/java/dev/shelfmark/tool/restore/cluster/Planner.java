@@ -61,7 +61,7 @@ final class Planner {
         // records as duplicates and drop them. No cluster uses 1,000 ids per millisecond, so this value is safe even if
         // the lost cluster was itself restored.
         long firstProducerId = now.toEpochMilli() * 1_000;
-        GroupPositions positions = new GroupPositions(backup, topics, rows, remarks::note);
+        GroupPositions positions = new GroupPositions(backup, topics, remarks::note);
         Plan plan = new Plan(
                 JsonFile.VERSION,
                 lostClusterId,
@@ -77,7 +77,7 @@ final class Planner {
                 settings.minInSyncToSet());
         stopAtIncompleteBackup();
         stopAtGuesses();
-        AbsentSegments.remark(plan, rows, choices, remarks);
+        AbsentSegments.remark(rows, choices, remarks);
         return new Proposal(plan, rows, remarks.notes(), remarks.decisions(), lastSegments);
     }
 

@@ -14,7 +14,6 @@ import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.OutputOption;
 import dev.shelfmark.tool.support.console.Shell;
 import dev.shelfmark.tool.support.failure.CommandException;
-import dev.shelfmark.tool.support.groups.SkipOption;
 import dev.shelfmark.tool.support.kafka.KafkaConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -128,9 +127,6 @@ public final class RestoreClusterCommand extends ToolCommand {
             description =
                     "Also restore partitions that lack segments in the middle or at the end. Implies --accept-later-start.")
     private boolean acceptGaps;
-
-    @Mixin
-    private final SkipOption skipping = new SkipOption();
 
     @Option(
             names = "--accept-later-start",
@@ -260,7 +256,7 @@ public final class RestoreClusterCommand extends ToolCommand {
             accepted.add(Loss.INCOMPLETE_BACKUP);
         }
         Set<String> named = Set.of(CommandKeys.NONE).equals(shareGroups) ? Set.of() : shareGroups;
-        return new Choices(excluded, included, partitionCounts, named, accepted, skipping::accepts);
+        return new Choices(excluded, included, partitionCounts, named, accepted);
     }
 
     private List<String> readScramUsers(List<Node> nodes) {

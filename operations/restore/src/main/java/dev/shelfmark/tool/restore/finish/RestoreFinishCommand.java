@@ -16,7 +16,7 @@ import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.groups.GroupGuard;
-import dev.shelfmark.tool.support.groups.Loss;
+import dev.shelfmark.tool.support.groups.LostRange;
 import dev.shelfmark.tool.support.groups.SkipOption;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.KafkaClients;
@@ -225,7 +225,7 @@ public final class RestoreFinishCommand extends ToolCommand {
                 changes.stream().filter(change -> !change.toSet().isEmpty()).toList();
         ResumedRetention forecast = new ResumedRetention(
                 cluster, ready, target().store(), plan.clusterId(), context().now());
-        List<Loss> losses = new ArrayList<>();
+        List<LostRange> losses = new ArrayList<>();
         for (RetentionChange change : limiting) {
             ResumedRetention.Expiry expiry = forecast.of(change);
             report(change.topic().name() + ": " + Formats.some(change.toSet().entrySet()) + " " + expiry.describe());
@@ -247,12 +247,12 @@ public final class RestoreFinishCommand extends ToolCommand {
      * The expiring records can still be read, so a group that has not read them is refused even if it is stopped. Only a
      * group that the operator has accepted is moved to the new log start, from which it would otherwise skip to the end.
      */
-    private void giveUp(NewCluster cluster, List<Loss> losses, Runnable resume) {
+    private void giveUp(NewCluster cluster, List<LostRange> losses, Runnable resume) {
         GroupGuard guard = new GroupGuard(new KafkaGroups(cluster.kafka()), skipping, progress());
-        guard.requirePassed(losses.stream()
-                .map(loss -> Loss.ofReadableRecords(loss.partition(), loss.logStart(), loss.end()))
-                .toList());
-        if (!guard.giveUp(losses, resume)) {
+        guard.check(losses.stream().map(LostRange::asReadable).toList());
+        GroupGuard.Recheck groups = guard.clear(losses);
+        resume.run();
+        if (!groups.isStillClear()) {
             exitWith(ExitCode.REFUSED.code());
         }
     }

@@ -10,7 +10,7 @@ import dev.shelfmark.tool.restore.cluster.RetentionChange;
 import dev.shelfmark.tool.restore.files.Plan;
 import dev.shelfmark.tool.support.cluster.RetentionLimits;
 import dev.shelfmark.tool.support.console.Formats;
-import dev.shelfmark.tool.support.groups.Loss;
+import dev.shelfmark.tool.support.groups.LostRange;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ record ResumedRetention(NewCluster cluster, Brokers brokers, CatalogueStore stor
      *
      * @param losses the beginning of each log that is deleted
      */
-    record Expiry(long segments, long bytes, long totalSegments, List<Loss> losses) {
+    record Expiry(long segments, long bytes, long totalSegments, List<LostRange> losses) {
         /** Completes a sentence that begins with the limits, such as "retention.ms=1000". */
         public String describe() {
             if (totalSegments == 0) {
@@ -58,7 +58,7 @@ record ResumedRetention(NewCluster cluster, Brokers brokers, CatalogueStore stor
                 : brokers.replicaSizes(change.topic().name());
         long total = 0;
         List<SegmentRecord> deleted = new ArrayList<>();
-        List<Loss> losses = new ArrayList<>();
+        List<LostRange> losses = new ArrayList<>();
         for (Plan.Partition partition : partitions) {
             cluster.showStep("reading " + partition.name());
             List<SegmentRecord> segments = finishedSegments(partition);
@@ -71,7 +71,7 @@ record ResumedRetention(NewCluster cluster, Brokers brokers, CatalogueStore stor
                     .mapToLong(segment -> segment.endOffset() + 1)
                     .reduce(start, Math::max);
             if (newStart > start) {
-                losses.add(Loss.ofBeginning(partition.name(), start, newStart));
+                losses.add(LostRange.ofBeginning(partition.name(), start, newStart));
             }
             total += segments.size();
             deleted.addAll(expired);

@@ -279,7 +279,11 @@ public final class RestoreTopicCommand extends InspectCommand {
             copied.openTransactions().forEach((producer, offsets) -> warnOfOpenTransaction(log, producer, offsets));
         }
         progress()
-                .next("a group would start at the end of " + to + ", so run for each group: kafka-consumer-groups.sh "
+                .note(
+                        "a Streams group needs kafka-streams-groups.sh with --input-topic, and a share group kafka-share-groups.sh");
+        progress()
+                .next("a group would start at the end of " + to
+                        + ", so run for each consumer group: kafka-consumer-groups.sh "
                         + brokerOptions().forKafkasTools()
                         + " --topic " + Shell.quote(to) + " --reset-offsets --to-earliest --execute --group GROUP");
     }

@@ -83,7 +83,7 @@ class PlannedPromisesTest {
                 "lost",
                 lost,
                 nodes,
-                new Choices(Set.of(), Set.of(), partitionCounts, shareGroups, Set.of(), group -> false),
+                new Choices(Set.of(), Set.of(), partitionCounts, shareGroups, Set.of()),
                 Instant.EPOCH);
     }
 

@@ -235,7 +235,7 @@ class PlannerTest {
         UUID other = new UUID(2, 2);
         LostTopics lost = backedUp(Map.of());
         add(lost, new PartitionKey("lost", other, 0), BACKUP_MS + 1);
-        var choices = new Choices(Set.of(), Set.of(TextualId.of(other)), Map.of(), null, Set.of(), group -> false);
+        var choices = new Choices(Set.of(), Set.of(TextualId.of(other)), Map.of(), null, Set.of());
 
         Plan plan = propose(lost, choices, NOW).plan();
 

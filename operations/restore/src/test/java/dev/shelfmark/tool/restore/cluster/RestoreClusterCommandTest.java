@@ -442,27 +442,14 @@ class RestoreClusterCommandTest {
     }
 
     @Test
-    void eachGroupBeforeAGapMustBeAccepted() {
+    void groupsBeforeAGapNeedOnlyThePluginThatPassesIt() {
         tier(Shell.CLUSTER, "orders", 200);
         groups.put("slow", List.of(new SettingsBackup.Position("orders", 0, 99, -1, "")));
-        groups.put("quick", List.of(new SettingsBackup.Position("orders", 0, 200, -1, "")));
-
-        String backup = backupOfPayments();
-
-        assertThat(run(backup, "--accept-gaps", "--yes").exits(1).err()).endsWith(" --accept-skipping slow\n");
-        run(backup, "--accept-gaps", "--accept-skipping", "slow").exits(0);
-        run(backup, "--accept-gaps", "--accept-skipping=quick").exits(1);
-        run(backup, "--accept-gaps", "--accept-skipping=*").exits(0);
-    }
-
-    @Test
-    void aGroupThatHasReachedAGapContinuesAfterIt() {
-        tier(Shell.CLUSTER, "orders", 200);
         groups.put("waiting", List.of(new SettingsBackup.Position("orders", 0, 100, -1, "")));
 
         assertThat(followTheLastLine("--accept-gaps", "orders-0 (offsets 100 to 199)", backupOfPayments())
                         .err())
-                .contains("continue after a gap that they had reached: waiting");
+                .contains("with the plugin 0.11.0 or newer: orders-0");
     }
 
     @Test

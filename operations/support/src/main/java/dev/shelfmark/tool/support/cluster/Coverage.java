@@ -10,7 +10,8 @@ import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StoreException;
-import dev.shelfmark.tool.support.groups.Loss;
+import dev.shelfmark.tool.support.groups.LostRange;
+import dev.shelfmark.tool.support.groups.Remedy;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
@@ -34,9 +35,9 @@ import org.apache.kafka.common.TopicPartition;
 public final class Coverage {
     /** Where a gap lies in its partition's log. */
     public enum Position {
-        /** At the beginning or the end of the range that exists only in the remote storage. */
+        /** At the log start offset, or directly before records that only the leader's disk has. */
         AT_AN_END,
-        /** Between two segments, within the range that exists only in the remote storage. */
+        /** Between two segments, of which the second starts no later than the leader's disk. */
         BETWEEN_SEGMENTS,
         /** On the leader's disk: the records can be read until local retention deletes them. */
         LOCAL
@@ -47,6 +48,11 @@ public final class Coverage {
         /** Returns the last missing offset, which is what messages and findings show. */
         public long last() {
             return end - 1;
+        }
+
+        /** Whether the plugin takes consumers past the gap, and an election does not change that. */
+        public boolean isPassed() {
+            return position == Position.BETWEEN_SEGMENTS;
         }
 
         @Override
@@ -98,23 +104,29 @@ public final class Coverage {
         return find(brokers, brokers.tieredOffsets(all -> true), key -> Collections.emptyIterator());
     }
 
-    /** Returns what consumers lose if the gaps are given up. Leaves out the partitions that have been deleted since. */
-    public static List<Loss> losses(List<Gap> gaps, Brokers brokers) {
+    /** Returns what the groups need if the brokers do not pass the gaps. Leaves out the partitions that have been deleted. */
+    public static List<LostRange> lostRanges(List<Gap> gaps, Brokers brokers) {
         Set<TopicPartition> partitions =
                 gaps.stream().map(gap -> gap.partition().topicPartition()).collect(Collectors.toSet());
         Map<TopicPartition, LogRange> logs = partitions.isEmpty() ? Map.of() : brokers.logRanges(partitions);
-        List<Loss> losses = new ArrayList<>();
+        Set<TopicIdPartition> onDisk = gaps.stream()
+                .filter(gap -> gap.position() == Position.LOCAL)
+                .map(Gap::partition)
+                .collect(Collectors.toSet());
+        List<LostRange> ranges = new ArrayList<>();
         for (Gap gap : gaps) {
             TopicPartition partition = gap.partition().topicPartition();
             LogRange log = logs.get(partition);
             if (log != null) {
-                losses.add(
-                        gap.position() == Position.LOCAL
-                                ? Loss.ofReadableRecords(partition, log.start(), gap.end())
-                                : new Loss(partition, log.start(), gap.start(), gap.end()));
+                // An upload does not help a gap whose later offsets count as tiered, but are only on the leader's disk.
+                Remedy ifLast = onDisk.contains(gap.partition()) ? Remedy.FAIL_THERE : Remedy.NEXT_UPLOAD;
+                Remedy atAnEnd = gap.start() <= log.start() ? Remedy.STOP : ifLast;
+                LostRange range = new LostRange(
+                        partition, log.start(), gap.start(), gap.end(), gap.isPassed() ? Remedy.UPGRADE : atAnEnd);
+                ranges.add(gap.position() == Position.LOCAL ? range.asReadable() : range);
             }
         }
-        return losses;
+        return ranges;
     }
 
     /** Describes gaps in a few words, such as "orders-0 (offsets 0 to 99) and 3 more". */
@@ -187,20 +199,25 @@ public final class Coverage {
             SegmentRecord segment = segments.next();
             if (segment.state() == SegmentState.COPY_SEGMENT_FINISHED) {
                 long end = Math.min(segment.startOffset(), tiered.end());
-                gaps.addAll(splitAt(tiered.localStart(), partition, next, end));
+                gaps.addAll(splitAt(tiered.localStart(), partition, next, end, segment.startOffset()));
                 next = Math.max(next, segment.endOffset() + 1);
             }
         }
-        gaps.addAll(splitAt(tiered.localStart(), partition, next, tiered.end()));
+        gaps.addAll(splitAt(tiered.localStart(), partition, next, tiered.end(), Long.MAX_VALUE));
         return gaps;
     }
 
-    /** Splits a range at the first local offset, and returns the parts that are not empty. */
-    public static List<Gap> splitAt(long localStart, TopicIdPartition partition, long start, long end) {
+    /**
+     * Splits a range at the first local offset, and returns the parts that are not empty.
+     *
+     * @param nextSegment where the following segment starts; {@code Long.MAX_VALUE} if there is none
+     */
+    public static List<Gap> splitAt(
+            long localStart, TopicIdPartition partition, long start, long end, long nextSegment) {
         List<Gap> parts = new ArrayList<>();
         long remoteEnd = Math.min(end, localStart);
         if (start < remoteEnd) {
-            Position position = remoteEnd == localStart ? Position.AT_AN_END : Position.BETWEEN_SEGMENTS;
+            Position position = nextSegment <= localStart ? Position.BETWEEN_SEGMENTS : Position.AT_AN_END;
             parts.add(new Gap(partition, start, remoteEnd, position));
         }
         long firstLocal = Math.max(start, localStart);

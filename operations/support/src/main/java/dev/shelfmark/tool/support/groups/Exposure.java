@@ -2,6 +2,7 @@ package dev.shelfmark.tool.support.groups;
 
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Multimaps;
+import dev.shelfmark.tool.support.console.Shell;
 import dev.shelfmark.tool.support.kafka.Groups.Group;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -15,17 +16,17 @@ import org.apache.kafka.common.TopicPartition;
  *
  * @param offset the group's committed offset
  * @param resumesAt the first offset from there on that is not lost
- * @param nextLoss where the next loss after {@code resumesAt} begins, if there is one
+ * @param ahead the ranges that end after {@code offset}, in order; never empty
  */
-record Exposure(Group group, TopicPartition partition, long offset, long resumesAt, Optional<Long> nextLoss) {
+record Exposure(Group group, TopicPartition partition, long offset, long resumesAt, List<LostRange> ahead) {
 
     /** Returns the exposures by group and partition. */
-    static List<Exposure> of(Collection<Group> groups, Collection<Loss> losses) {
-        ListMultimap<TopicPartition, Loss> byPartition = Multimaps.index(
-                losses.stream()
-                        .sorted(Comparator.comparingLong(Loss::start).thenComparingLong(Loss::end))
+    static List<Exposure> of(Collection<Group> groups, Collection<LostRange> ranges) {
+        ListMultimap<TopicPartition, LostRange> byPartition = Multimaps.index(
+                ranges.stream()
+                        .sorted(Comparator.comparingLong(LostRange::start).thenComparingLong(LostRange::end))
                         .toList(),
-                Loss::partition);
+                LostRange::partition);
         List<Exposure> exposures = new ArrayList<>();
         for (Group group : groups) {
             group.offsets()
@@ -38,49 +39,66 @@ record Exposure(Group group, TopicPartition partition, long offset, long resumes
         return exposures;
     }
 
-    private static Optional<Exposure> of(Group group, TopicPartition partition, long offset, List<Loss> inOrder) {
+    private static Optional<Exposure> of(Group group, TopicPartition partition, long offset, List<LostRange> inOrder) {
+        List<LostRange> ahead = inOrder.stream()
+                .filter(range -> range.logStart() <= offset && offset < range.end())
+                .toList();
         long resumesAt = offset;
-        for (Loss loss : inOrder) {
-            if (offset < loss.logStart()) {
-                return Optional.empty();
+        for (LostRange range : ahead) {
+            if (range.start() <= resumesAt) {
+                resumesAt = Math.max(resumesAt, range.end());
             }
-            if (resumesAt < loss.start()) {
-                return Optional.of(new Exposure(group, partition, offset, resumesAt, Optional.of(loss.start())));
-            }
-            resumesAt = Math.max(resumesAt, loss.end());
         }
-        return resumesAt == offset
+        return ahead.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Exposure(group, partition, offset, resumesAt, Optional.empty()));
+                : Optional.of(new Exposure(group, partition, offset, resumesAt, ahead));
     }
 
-    /** Whether the group's next record is a lost one. */
-    boolean hasReachedLoss() {
-        return resumesAt > offset;
+    /** Returns the first range that a move would not take the group past. */
+    private Optional<LostRange> next() {
+        return ahead.stream().filter(range -> range.start() > resumesAt).findFirst();
+    }
+
+    /**
+     * A share group is never reset: it waits at a gap, and follows the log start offset. So it can lose only records
+     * that are still readable now.
+     */
+    boolean couldSkip() {
+        return !group.isShareGroup() || ahead.stream().anyMatch(LostRange::isReadable);
     }
 
     boolean isMovable() {
-        return hasReachedLoss() && !group.hasMembers();
+        return resumesAt > offset && !group.hasMembers();
     }
 
     /** Whether a move is all that the group needs. */
     boolean isCuredByMove() {
-        return isMovable() && nextLoss.isEmpty();
+        return isMovable() && next().isEmpty();
     }
 
-    /** Says where the group is, and what it needs. */
-    String describe() {
-        String where = group.id() + " is at offset " + offset + " of " + partition;
-        if (!hasReachedLoss()) {
-            return where + ", and must read up to offset " + nextLoss.orElseThrow();
+    Remedy remedy() {
+        Remedy own = ahead.get(0).remedy();
+        if (resumesAt == offset || own == Remedy.UPGRADE || own == Remedy.NEXT_UPLOAD) {
+            return own;
         }
-        String move = group.hasMembers()
-                ? ", and must be stopped, so that it can be moved to offset "
-                : ", is stopped, and can be moved to offset ";
-        return where
-                + move
-                + resumesAt
-                + nextLoss.map(next -> ". It must then read up to offset " + next)
-                        .orElse("");
+        if (group.hasMembers()) {
+            return Remedy.STOP;
+        }
+        Remedy afterTheMove = next().map(LostRange::remedy).orElse(Remedy.STOP);
+        return afterTheMove == Remedy.READ_ON ? Remedy.MOVE_FIRST : afterTheMove;
+    }
+
+    /** Says where the group is, and what lies before it. */
+    String describe() {
+        String text = Shell.quote(group.id()) + " is at offset " + offset + " of " + partition;
+        if (resumesAt > offset) {
+            text += group.hasMembers()
+                    ? ", is running in the gap"
+                    : ", is stopped, and can be moved to offset " + resumesAt;
+        }
+        text += next().map(range -> (range.isReadable() ? ", and must read up to" : ", and would reach a gap at")
+                        + " offset " + range.start())
+                .orElse("");
+        return couldSkip() ? text : text + ". As a share group, it waits at a gap instead of skipping";
     }
 }

@@ -11,6 +11,7 @@ import dev.shelfmark.tool.support.kafka.Groups.Group;
 import dev.shelfmark.tool.support.kafka.Groups.Listing;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -18,23 +19,20 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Makes sure that giving up offsets costs the groups only those offsets. When a leader tells a consumer that its offset
- * is out of range, the default {@code auto.offset.reset=latest} makes the consumer skip to the end of the log. If
- * offsets 100 to 199 are given up, a group therefore needs the following:
+ * Makes sure that giving up offsets costs the groups only those offsets, where the brokers do not take consumers past
+ * them. The leader then answers that the offset is out of range, and the default {@code auto.offset.reset=latest} makes
+ * a consumer skip to the end of the log. If offsets 100 to 199 are given up, a group therefore needs the following:
  *
  * <pre>
  * its offset    the group          what happens
  * 200 or more   has passed them    nothing
  * 100 to 199    is stopped         it is moved to 200
  * 100 to 199    is running         refused, until the operator has stopped it
- * below 100     is further back    refused, until it has read up to 100
+ * below 100     is further back    refused, with the range's {@link Remedy}
  * </pre>
- *
- * <p>Most commands need only {@link #requireNoSkips} for their preview, and {@link #giveUp}.
  */
 public final class GroupGuard {
 
@@ -51,50 +49,37 @@ public final class GroupGuard {
         this.messages = messages;
     }
 
-    /**
-     * Refuses as {@link #requireNoSkips} does, moves the stopped groups, makes the change, and looks at the groups again.
-     *
-     * @return the result of {@link #lookAgain}
-     */
-    public boolean giveUp(Collection<Loss> losses, Runnable change) {
-        // A group that stands before two losses can reach the second only if we move it past the first.
-        if (survey(losses).movable().stream().allMatch(Exposure::isCuredByMove)) {
-            requireNoSkips(losses);
+    /** Lists the groups that have not passed the ranges, and fails unless {@link #clear} would succeed. Changes nothing. */
+    public void check(Collection<LostRange> ranges) {
+        Survey survey = survey(ranges);
+        require(survey, Exposure::isCuredByMove);
+        show(survey.exposures());
+    }
+
+    /** Moves the stopped groups past the ranges, and fails unless every group is then safe or accepted. */
+    public Recheck clear(Collection<LostRange> ranges) {
+        Survey survey = survey(ranges);
+        // Being movable is enough for now, because a group can reach readable records only after we have moved it.
+        require(survey, Exposure::isMovable);
+        if (!survey.movable().isEmpty()) {
+            moveStoppedGroups(ranges, survey.movable());
+            require(survey(ranges), exposure -> false);
         }
-        moveStoppedGroups(losses);
-        requirePassed(losses);
-        change.run();
-        return lookAgain(losses);
+        return () -> lookAgain(ranges);
     }
 
-    /** Lists the groups that have not passed the losses, and fails if moving the stopped ones is not enough. */
-    public void requireNoSkips(Collection<Loss> losses) {
-        require(losses, Exposure::isCuredByMove, true);
+    /** A second look at the groups after the offsets were given up, because one may have started or been reset. */
+    @FunctionalInterface
+    public interface Recheck {
+        /** Names each group that is at risk now, and returns whether there is none. */
+        boolean isStillClear();
     }
 
-    /** Like {@link #requireNoSkips}, while tiered storage is paused, so that no group can read on. */
-    public void requireNoSkipsWhilePaused(Collection<Loss> losses) {
-        require(losses, Exposure::isCuredByMove, false);
-    }
-
-    /** Fails unless every group has passed the losses, or the operator has accepted it. */
-    public void requirePassed(Collection<Loss> losses) {
-        Survey survey = survey(losses);
-        if (!atRisk(survey, exposure -> false).isEmpty()) {
-            show(survey);
-            throw refusal(survey, exposure -> false, true);
-        }
-    }
-
-    /** Moves the groups that have reached a loss past it, provided that they are stopped and their offsets stay still. */
-    public void moveStoppedGroups(Collection<Loss> losses) {
-        List<Exposure> first = survey(losses).movable();
-        if (first.isEmpty()) {
-            return;
-        }
+    /** Moves only the groups whose offsets stay still, since the others are not really stopped. */
+    private void moveStoppedGroups(Collection<LostRange> ranges, List<Exposure> first) {
         messages.line("waiting to see whether the stopped groups' offsets stay still");
         groups.awaitCommits();
-        List<Exposure> second = survey(losses).movable();
+        List<Exposure> second = survey(ranges).movable();
         Set<Group> still = first.stream().map(Exposure::group).collect(Collectors.toSet());
         Set<String> moved = new HashSet<>();
         Multimaps.index(second, Exposure::group).asMap().forEach((group, exposures) -> {
@@ -107,7 +92,7 @@ public final class GroupGuard {
         if (!moved.isEmpty()) {
             // A consumer that waits at a lost segment commits the same offset again and again, which undoes the move.
             groups.awaitCommits();
-            survey(losses).movable().stream()
+            survey(ranges).movable().stream()
                     .map(exposure -> exposure.group().id())
                     .filter(moved::contains)
                     .forEach(committing::add);
@@ -127,20 +112,12 @@ public final class GroupGuard {
         return true;
     }
 
-    /**
-     * Looks at the groups after the change, because one may have started or been reset in the meantime. Names each such
-     * group with its offset, and returns whether there is none.
-     */
-    public boolean lookAgain(Collection<Loss> losses) {
-        List<Exposure> late = survey(losses).exposures().stream()
-                .filter(exposure -> !option.accepts(exposure.group().id()))
-                .toList();
+    private boolean lookAgain(Collection<LostRange> ranges) {
+        List<Exposure> late = atRisk(survey(ranges), exposure -> false);
         if (!late.isEmpty()) {
-            messages.line("The offsets were given up, but these groups have come before them in the meantime:");
-            late.forEach(this::show);
-            messages.next(
-                    "stop these groups at once, and restart them with auto.offset.reset=none, or they will skip to"
-                            + " the end of the log (docs/guides/repair.md#move-consumers-past-a-gap)");
+            show(late);
+            messages.next("these groups appeared while the offsets were given up. Stop them at once and move them, or"
+                    + " they will skip to the end of the log (docs/guides/repair.md#move-consumers-past-a-gap)");
         }
         return late.isEmpty();
     }
@@ -151,100 +128,68 @@ public final class GroupGuard {
         }
     }
 
-    private Survey survey(Collection<Loss> losses) {
-        Listing listing = losses.isEmpty()
+    private Survey survey(Collection<LostRange> ranges) {
+        Listing listing = ranges.isEmpty()
                 ? Listing.NONE
-                : groups.list(losses.stream().map(Loss::partition).collect(Collectors.toSet()));
+                : groups.list(ranges.stream().map(LostRange::partition).collect(Collectors.toSet()));
         List<Group> all = listing.groups().stream()
                 .map(group -> committing.contains(group.id())
                         ? new Group(group.id(), group.isShareGroup(), true, group.offsets())
                         : group)
                 .toList();
-        return new Survey(listing, Exposure.of(all, losses));
+        return new Survey(listing, Exposure.of(all, ranges));
     }
 
-    private void require(Collection<Loss> losses, Predicate<Exposure> isSafe, boolean canRead) {
-        Survey survey = survey(losses);
-        show(survey);
-        if (!atRisk(survey, isSafe).isEmpty()) {
-            throw refusal(survey, isSafe, canRead);
-        }
-    }
-
-    /** Returns the values that {@link SkipOption} lacks. */
-    private Set<String> atRisk(Survey survey, Predicate<Exposure> isSafe) {
-        if (survey.listing().whyIncomplete().isPresent() && !option.acceptsAll()) {
-            return Set.of(SkipOption.ALL);
-        }
-        return Stream.concat(
-                        survey.listing().hidden().stream(),
-                        survey.exposures().stream()
-                                .filter(isSafe.negate())
-                                .map(exposure -> exposure.group().id()))
-                .filter(group -> !option.accepts(group))
-                .collect(Collectors.toCollection(TreeSet::new));
-    }
-
-    private void show(Survey survey) {
-        if (!survey.exposures().isEmpty()) {
-            messages.line("These groups have not passed the offsets that would be given up:");
-            survey.exposures().forEach(this::show);
-        }
-    }
-
-    private void show(Exposure exposure) {
-        String accepted = option.accepts(exposure.group().id()) ? " (" + SkipOption.NAME + ")" : "";
-        messages.line("    " + EscapingWriter.oneLine(exposure.describe()) + accepted);
-    }
-
-    /** The safe way on comes last, because that is the line that people read. */
-    private CommandException refusal(Survey survey, Predicate<Exposure> isSafe, boolean canRead) {
-        Set<String> atRisk = atRisk(survey, isSafe);
-        messages.line("If a group is no longer used, or has auto.offset.reset=none, accept it with this option:");
-        messages.line("    " + SkipOption.accepting(atRisk));
-        String message = "groups could skip intact records up to the end of the log, so no offsets were given up";
-        return survey.listing()
-                .whyIncomplete()
-                .filter(why -> !option.acceptsAll())
-                .map(why -> CommandException.refused(message + ". The command may not see every group, because " + why))
-                .orElseGet(() -> CommandException.refused(message).withSteps(steps(survey, atRisk, canRead)));
-    }
-
-    private static List<String> steps(Survey survey, Set<String> atRisk, boolean canRead) {
-        List<String> steps = new ArrayList<>();
-        List<String> hidden =
-                survey.listing().hidden().stream().filter(atRisk::contains).toList();
-        if (!hidden.isEmpty()) {
-            steps.add("Give this login Describe and Read on the groups " + Formats.some(hidden) + ". " + Acls.ADVICE);
-        }
-        Set<String> waiting = names(survey, atRisk, exposure -> exposure.hasReachedLoss() && !exposure.isMovable());
-        if (!waiting.isEmpty()) {
-            steps.add("Stop " + Formats.some(waiting) + " now. A consumer that waits for a lost segment also floods"
-                    + " the leader's log");
-        }
-        Set<String> beforeTwo = names(survey, atRisk, exposure -> exposure.isMovable() && !exposure.isCuredByMove());
-        if (!beforeTwo.isEmpty() && canRead) {
-            steps.add("Run the command with --yes, which moves " + Formats.some(beforeTwo) + " past the first loss");
-        }
-        Set<String> behind =
-                names(survey, atRisk, exposure -> exposure.nextLoss().isPresent());
-        String again = "Run the same command again";
-        if (!behind.isEmpty() && canRead) {
-            steps.add("Let " + Formats.some(behind) + " read up to the offset shown above, and stop there");
-        } else if (!behind.isEmpty()) {
-            steps.add("Give " + Formats.some(behind) + " auto.offset.reset=none, because no group can read on while"
-                    + " tiered storage is paused (docs/guides/repair.md#move-consumers-past-a-gap)");
-            again += ", with the option above";
-        }
-        steps.add(again);
-        return steps.stream().map(step -> EscapingWriter.oneLine(step) + ".").toList();
-    }
-
-    private static Set<String> names(Survey survey, Set<String> atRisk, Predicate<Exposure> wanted) {
+    private List<Exposure> atRisk(Survey survey, Predicate<Exposure> isSafe) {
         return survey.exposures().stream()
-                .filter(wanted)
-                .map(exposure -> exposure.group().id())
-                .filter(atRisk::contains)
-                .collect(Collectors.toCollection(TreeSet::new));
+                .filter(exposure -> exposure.couldSkip() && !isSafe.test(exposure))
+                .filter(exposure -> !option.accepts(exposure.group().id()))
+                .toList();
+    }
+
+    /**
+     * People paste what a refusal prints, so the option has a placeholder instead of the groups that the steps protect.
+     * For the same reason, we mention the option for all groups only when no known group is at risk.
+     */
+    private void require(Survey survey, Predicate<Exposure> isSafe) {
+        List<String> steps = steps(atRisk(survey, isSafe), survey.listing().hidden());
+        String message = "groups could skip intact records, so the command has stopped";
+        if (!steps.isEmpty()) {
+            show(survey.exposures());
+            messages.line("If one of the groups is no longer used, or has auto.offset.reset=none, accept it with "
+                    + SkipOption.NAME + " GROUP.");
+            steps.add("Run the same command again.");
+            throw CommandException.refused(message).withSteps(steps);
+        }
+        if (survey.listing().whyIncomplete().isPresent() && !option.accepts(SkipOption.ALL)) {
+            messages.line("If no other group reads these partitions, add " + SkipOption.NAME + " '*'.");
+            throw CommandException.refused(message + ". The command may not see every group, because "
+                    + survey.listing().whyIncomplete().get());
+        }
+    }
+
+    private List<String> steps(List<Exposure> atRisk, Set<String> hidden) {
+        List<String> steps = new ArrayList<>();
+        List<String> unseen = hidden.stream().filter(id -> !option.accepts(id)).toList();
+        if (!unseen.isEmpty()) {
+            steps.add("Give this login Describe and Read on the groups " + Formats.some(unseen) + ". " + Acls.ADVICE
+                    + ".");
+        }
+        Map<Remedy, Set<String>> byRemedy = new EnumMap<>(Remedy.class);
+        atRisk.forEach(exposure -> byRemedy.computeIfAbsent(exposure.remedy(), unused -> new TreeSet<>())
+                .add(exposure.group().id()));
+        byRemedy.forEach((remedy, ids) -> steps.add(remedy.stepFor(Formats.some(ids))));
+        steps.replaceAll(EscapingWriter::oneLine);
+        return steps;
+    }
+
+    private void show(List<Exposure> exposures) {
+        if (!exposures.isEmpty()) {
+            messages.line("These groups have not passed the offsets in question:");
+        }
+        for (Exposure exposure : exposures) {
+            String accepted = option.accepts(exposure.group().id()) ? " (accepted)" : "";
+            messages.line("    " + EscapingWriter.oneLine(exposure.describe()) + accepted);
+        }
     }
 }

@@ -24,9 +24,10 @@ import org.apache.kafka.common.utils.Time;
  * What a leader answers to a consumer that asks for one offset. Kafka's consumer hides a failed remote read and retries
  * without a pause, so we send the request ourselves.
  *
+ * @param firstOffset where the returned records begin; {@code Long.MAX_VALUE} if there are none
  * @param detail a clause that can follow "because"
  */
-public record FetchProbe(Result result, String detail) {
+public record FetchProbe(Result result, long firstOffset, String detail) {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -37,14 +38,21 @@ public record FetchProbe(Result result, String detail) {
 
     /** What the answer shows. */
     public enum Result {
-        /** The leader has returned records. */
+        /** The leader has returned the batch that holds the offset. */
         SERVED,
-        /** The leader has returned a transaction's marker, which applications never see. */
-        MARKER,
-        /** The leader has no segment for the offset, or its storage plugin has failed to read that segment. */
-        UNREADABLE,
-        /** The answer proves neither. */
+        /** The leader has returned only later records, because the offset is in a gap, or compaction has removed it. */
+        PASSED,
+        /** The offset is outside the log, or in a gap that the leader does not pass. */
+        OUT_OF_RANGE,
+        /** The leader has failed to read the offset. A lost object and an outage of the bucket look the same. */
+        FAILED,
+        /** The answer says nothing about the offset. */
         UNKNOWN
+    }
+
+    /** Creates an answer without records. */
+    public FetchProbe(Result result, String detail) {
+        this(result, Long.MAX_VALUE, detail);
     }
 
     static FetchProbe send(KafkaConnection connection, KafkaClients kafka, TopicIdPartition partition, long offset) {
@@ -62,7 +70,7 @@ public record FetchProbe(Result result, String detail) {
                 NetworkClient client = connection.networkClient(List.of(node), metrics, TIMEOUT)) {
             if (NetworkClientUtils.awaitReady(client, node, Time.SYSTEM, TIMEOUT.toMillis())) {
                 for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-                    Optional<FetchProbe> answer = interpret(fetch(client, node, partition, offset));
+                    Optional<FetchProbe> answer = interpret(fetch(client, node, partition, offset), offset);
                     if (answer.isPresent()) {
                         return answer.get();
                     }
@@ -85,19 +93,15 @@ public record FetchProbe(Result result, String detail) {
                 NetworkClientUtils.sendAndReceive(client, request, Time.SYSTEM).responseBody();
     }
 
-    /** Whether the leader has read the offset. */
-    public boolean isServed() {
-        return result == Result.SERVED || result == Result.MARKER;
-    }
-
-    private static FetchProbe served(FetchResponseData.PartitionData answer) {
-        var batches = FetchResponse.recordsOrFail(answer).batchIterator();
-        boolean isMarker = batches.hasNext() && batches.next().isControlBatch();
-        return new FetchProbe(isMarker ? Result.MARKER : Result.SERVED, "the leader returns records");
+    /** A leader returns at least one whole batch, or nothing. */
+    private static FetchProbe ofRecords(FetchResponseData.PartitionData answer, long offset) {
+        long first = FetchResponse.recordsOrFail(answer).batchIterator().next().baseOffset();
+        return new FetchProbe(
+                first <= offset ? Result.SERVED : Result.PASSED, first, "the leader returns offset " + first);
     }
 
     /** Returns empty if the leader has sent neither records nor an error. */
-    private static Optional<FetchProbe> interpret(FetchResponse response) {
+    private static Optional<FetchProbe> interpret(FetchResponse response, long offset) {
         FetchResponseData.PartitionData answer = response.data().responses().stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .findAny()
@@ -108,8 +112,10 @@ public record FetchProbe(Result result, String detail) {
         Errors error = Errors.forCode(answer.errorCode());
         String detail = "the leader answers with " + error;
         return switch (error) {
-            case NONE -> FetchResponse.recordsSize(answer) > 0 ? Optional.of(served(answer)) : Optional.empty();
-            case OFFSET_OUT_OF_RANGE, UNKNOWN_SERVER_ERROR -> Optional.of(new FetchProbe(Result.UNREADABLE, detail));
+            case NONE ->
+                FetchResponse.recordsSize(answer) > 0 ? Optional.of(ofRecords(answer, offset)) : Optional.empty();
+            case OFFSET_OUT_OF_RANGE -> Optional.of(new FetchProbe(Result.OUT_OF_RANGE, detail));
+            case UNKNOWN_SERVER_ERROR -> Optional.of(new FetchProbe(Result.FAILED, detail));
             case TOPIC_AUTHORIZATION_FAILED ->
                 Optional.of(new FetchProbe(Result.UNKNOWN, "this login lacks Read on the topic. " + Acls.ADVICE));
             default -> Optional.of(new FetchProbe(Result.UNKNOWN, detail));

@@ -13,7 +13,8 @@ public interface Groups {
      * A group and its offsets.
      *
      * @param hasMembers false if the group is stopped, but also if its consumers assign themselves their partitions
-     * @param offsets the next offset that the group will read in each partition
+     * @param offsets the next offset that the group will read in each partition. A share group may have read
+     *     further, and has no offset where it has read everything
      */
     record Group(String id, boolean isShareGroup, boolean hasMembers, Map<TopicPartition, Long> offsets) {}
 

@@ -112,7 +112,7 @@ public record KafkaGroups(KafkaClients kafka) implements Groups {
                         kafka.admin()
                                 .listShareGroupOffsets(Map.of(id, new ListShareGroupOffsetsSpec()))
                                 .partitionsToOffsetInfo(id)
-                                .thenApply(offsets -> known(offsets, SharePartitionOffsetInfo::startOffset)));
+                                .thenApply(offsets -> known(offsets, KafkaGroups::startOfUnread)));
             } else {
                 others.put(id, new ListConsumerGroupOffsetsSpec());
             }
@@ -125,6 +125,14 @@ public record KafkaGroups(KafkaClients kafka) implements Groups {
                             .thenApply(offsets -> known(offsets, OffsetAndMetadata::offset))));
         }
         return answers;
+    }
+
+    /**
+     * Returns -1 for a share group that has read everything. Kafka saves the start offset only with the following
+     * acknowledgement, so it stays before the last records that were read, whereas the lag is exact.
+     */
+    private static long startOfUnread(SharePartitionOffsetInfo position) {
+        return position.lag().equals(Optional.of(0L)) ? -1 : position.startOffset();
     }
 
     /** Kafka's client has null for a partition without an offset. */

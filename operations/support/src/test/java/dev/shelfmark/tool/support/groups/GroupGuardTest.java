@@ -8,9 +8,12 @@ import dev.shelfmark.tool.support.kafka.MemoryGroups;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 final class GroupGuardTest {
@@ -18,7 +21,7 @@ final class GroupGuardTest {
 
     private final MemoryGroups groups = new MemoryGroups();
     private final List<String> lines = new ArrayList<>();
-    private final List<Loss> losses = new ArrayList<>(List.of(new Loss(ORDERS, 10, 100, 200)));
+    private final List<LostRange> losses = new ArrayList<>(List.of(lost(100, 200)));
     private boolean isGivenUp;
 
     private GroupGuard guard(String... options) {
@@ -26,11 +29,17 @@ final class GroupGuardTest {
     }
 
     private boolean giveUp(String... options) {
-        return guard(options).giveUp(losses, () -> isGivenUp = true);
+        GroupGuard.Recheck recheck = guard(options).clear(losses);
+        isGivenUp = true;
+        return recheck.isStillClear();
     }
 
-    private void isRefused(String advice) {
-        assertThatThrownBy(this::giveUp)
+    private static LostRange lost(long start, long end) {
+        return new LostRange(ORDERS, 10, start, end, Remedy.FAIL_THERE);
+    }
+
+    private void isRefused(String advice, String... options) {
+        assertThatThrownBy(() -> giveUp(options))
                 .isInstanceOfSatisfying(
                         CommandException.class,
                         e -> assertThat(e.getMessage() + e.steps()).contains(advice));
@@ -46,28 +55,59 @@ final class GroupGuardTest {
         groups.commit("elsewhere", new TopicPartition("orders", 1), 100);
         groups.running.addAll(List.of("past", "expired", "elsewhere"));
 
-        List<Long> atTheChange = new ArrayList<>();
-        assertThat(guard().giveUp(
-                                losses,
-                                () -> Stream.of("first", "last", "past", "expired")
-                                        .forEach(group -> atTheChange.add(groups.offset(group, ORDERS)))))
-                .isTrue();
+        guard().check(losses);
+        assertThat(groups.offset("first", ORDERS)).isEqualTo(100);
 
-        assertThat(atTheChange).containsExactly(200L, 200L, 200L, 9L);
+        assertThat(giveUp()).isTrue();
+        assertThat(Stream.of("first", "last", "past", "expired").map(group -> groups.offset(group, ORDERS)))
+                .containsExactly(200L, 200L, 200L, 9L);
     }
 
     @Test
-    void aGroupFurtherBackIsRefusedUntilThePrintedOptionAcceptsIt() {
-        groups.commit("night job, old", ORDERS, 99);
+    void aGroupFurtherBackIsRefusedUntilItIsAcceptedUnderItsPrintedName() {
+        groups.commit("night\tjob, old", ORDERS, 99);
         groups.commit("waiting", ORDERS, 100);
 
-        isRefused("Let night job, old read up to");
+        isRefused("auto.offset.reset=none");
         assertThat(groups.offset("waiting", ORDERS)).isEqualTo(100);
-        assertThat(lines).contains("    --accept-skipping 'night job, old'");
+        String printed = lines.get(1).split("'", -1)[1];
 
-        assertThat(giveUp("--accept-skipping", "night job, old")).isTrue();
-        assertThat(groups.offset("night job, old", ORDERS)).isEqualTo(99);
+        assertThat(giveUp("--accept-skipping", printed)).isTrue();
+        assertThat(groups.offset("night\tjob, old", ORDERS)).isEqualTo(99);
         assertThat(groups.offset("waiting", ORDERS)).isEqualTo(200);
+    }
+
+    @Test
+    void noOptionThatARefusalPrintsHarmsAGroupThatItProtects() {
+        groups.commit("dead", ORDERS, 10);
+        groups.commit("live", ORDERS, 100);
+        groups.running.add("live");
+        groups.whyIncomplete = Optional.of("this login lacks Describe on the cluster");
+
+        isRefused("Stop live");
+        String[] pasted = Pattern.compile("--accept-skipping '?([\\w*]+)")
+                .matcher(String.join("\n", lines))
+                .results()
+                .map(option -> "--accept-skipping=" + option.group(1))
+                .toArray(String[]::new);
+
+        assertThat(pasted).isNotEmpty();
+        isRefused("Stop live", pasted);
+        isRefused("Stop live", "--accept-skipping=dead");
+    }
+
+    @Test
+    void aShareGroupHoldsUpOnlyRecordsThatItCanStillRead() {
+        groups.commit("workers", ORDERS, 50);
+        groups.shareGroups.add("workers");
+        groups.running.add("workers");
+
+        guard().check(losses);
+        assertThat(lines).anyMatch(line -> line.endsWith("it waits at a gap instead of skipping"));
+        assertThat(guard().clear(losses).isStillClear()).isTrue();
+
+        losses.replaceAll(LostRange::asReadable);
+        isRefused("Let workers read up to");
     }
 
     @Test
@@ -97,26 +137,31 @@ final class GroupGuardTest {
 
     @Test
     void aGroupIsMovedOverAdjacentLossesButNeverOverReadableRecords() {
-        losses.addAll(List.of(new Loss(ORDERS, 10, 200, 300), Loss.ofReadableRecords(ORDERS, 10, 400)));
+        losses.addAll(List.of(lost(200, 300), lost(300, 400).asReadable()));
         groups.commit("billing", ORDERS, 100);
 
-        guard().moveStoppedGroups(losses);
-
-        assertThat(groups.offset("billing", ORDERS)).isEqualTo(300);
+        assertThatThrownBy(() -> guard().check(losses))
+                .isInstanceOfSatisfying(
+                        CommandException.class,
+                        e -> assertThat(e.steps().get(0)).contains("--yes, which moves billing"));
         isRefused("Let billing read up to");
+        assertThat(groups.offset("billing", ORDERS)).isEqualTo(300);
+
+        groups.commit("billing", ORDERS, 400);
+        assertThat(giveUp()).isTrue();
     }
 
-    @Test
-    void aGroupBeforeTwoLossesIsMovedPastTheFirstSoThatItCanReachTheSecond() {
-        losses.add(new Loss(ORDERS, 10, 300, 400));
-        groups.commit("billing", ORDERS, 100);
-
-        isRefused("Let billing read up to");
-        assertThat(groups.offset("billing", ORDERS)).isEqualTo(200);
-
-        groups.commit("billing", ORDERS, 300);
-        assertThat(giveUp()).isTrue();
-        assertThat(groups.offset("billing", ORDERS)).isEqualTo(400);
+    @ParameterizedTest
+    @CsvSource({
+        "0.10.0,false",
+        "0.9.12,false",
+        "(unpackaged build),false",
+        "0.11.0,true",
+        "0.12.1-SNAPSHOT,true",
+        "1.0,true"
+    })
+    void onlyAReleaseThatIsKnownToPassGapsCounts(String version, boolean passes) {
+        assertThat(PassingPlugin.includes(version)).isEqualTo(passes);
     }
 
     @Test
@@ -125,8 +170,8 @@ final class GroupGuardTest {
         isRefused("Describe and Read on the groups secret");
 
         groups.whyIncomplete = Optional.of("this login lacks Describe on the cluster");
-        isRefused("lacks Describe on the cluster");
-        assertThat(lines).contains("    --accept-skipping '*'");
+        isRefused("lacks Describe on the cluster", "--accept-skipping=secret");
+        assertThat(lines).anyMatch(line -> line.endsWith("add --accept-skipping '*'."));
         assertThat(giveUp("--accept-skipping", "*")).isTrue();
     }
 
@@ -141,9 +186,10 @@ final class GroupGuardTest {
 
     @Test
     void aGroupThatAppearsDuringTheChangeIsNamedWithItsOffset() {
-        assertThat(guard().giveUp(losses, () -> groups.commit("new", ORDERS, 50)))
-                .isFalse();
+        GroupGuard.Recheck recheck = guard().clear(losses);
+        groups.commit("new", ORDERS, 50);
 
-        assertThat(lines).contains("    new is at offset 50 of orders-0, and must read up to offset 100");
+        assertThat(recheck.isStillClear()).isFalse();
+        assertThat(lines).contains("    new is at offset 50 of orders-0, and would reach a gap at offset 100");
     }
 }

@@ -138,7 +138,10 @@ public final class MemoryBrokers implements Brokers {
     public final Map<TopicPartition, Map<Integer, Long>> replicaSizes = new HashMap<>();
 
     /** What a leader answers to a fetch of an offset. Commands ask only for offsets that seem to be lost. */
-    public LongFunction<FetchProbe.Result> fetchResults = offset -> FetchProbe.Result.UNREADABLE;
+    public LongFunction<FetchProbe.Result> fetchResults = offset -> FetchProbe.Result.OUT_OF_RANGE;
+
+    /** Where the records begin that a leader returns if it passes a gap. */
+    public long passesTo = Long.MAX_VALUE;
 
     public final MemoryGroups groups = new MemoryGroups();
 
@@ -650,7 +653,13 @@ public final class MemoryBrokers implements Brokers {
 
     @Override
     public FetchProbe fetch(TopicIdPartition partition, long offset) {
-        return new FetchProbe(fetchResults.apply(offset), "the test says so");
+        FetchProbe.Result result = fetchResults.apply(offset);
+        long first = switch (result) {
+            case SERVED -> offset;
+            case PASSED -> passesTo;
+            default -> Long.MAX_VALUE;
+        };
+        return new FetchProbe(result, first, "the test says so");
     }
 
     @Override

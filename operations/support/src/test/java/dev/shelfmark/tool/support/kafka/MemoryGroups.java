@@ -18,6 +18,7 @@ public final class MemoryGroups implements Groups {
     /** The groups that have members. */
     public final Set<String> running = new TreeSet<>();
 
+    public final Set<String> shareGroups = new TreeSet<>();
     public final Set<String> hidden = new TreeSet<>();
     public Optional<String> whyIncomplete = Optional.empty();
 
@@ -39,7 +40,11 @@ public final class MemoryGroups implements Groups {
                 .map(group -> {
                     Map<TopicPartition, Long> asked = new HashMap<>(group.getValue());
                     asked.keySet().retainAll(partitions);
-                    return new Group(group.getKey(), false, running.contains(group.getKey()), asked);
+                    return new Group(
+                            group.getKey(),
+                            shareGroups.contains(group.getKey()),
+                            running.contains(group.getKey()),
+                            asked);
                 })
                 .filter(group -> !group.offsets().isEmpty())
                 .toList();
