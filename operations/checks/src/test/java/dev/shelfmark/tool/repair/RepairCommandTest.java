@@ -78,7 +78,7 @@ final class RepairCommandTest extends TieredCluster {
         assertThat(repair(" --retire orders --dry-run --yes").exits(2).err()).contains("either --yes or --dry-run");
         assertThat(state(lost)).isEqualTo(COPY_SEGMENT_FINISHED);
 
-        repair(" --yes --retire orders").exits(1);
+        repair(" --yes --retire orders").exits(0);
         assertThat(kinds()).containsExactly("GAP");
 
         upload(lost);
