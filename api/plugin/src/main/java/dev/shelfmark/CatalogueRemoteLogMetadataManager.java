@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * to wait, because the broker has lost touch with its controller or the replica lacks its earlier leader epochs, gets that
  * exception too, so that Kafka does not count a failed upload.
  *
+ * <p>If no segment holds an offset inside the log, a lookup on those threads gets the next segment, so that consumers
+ * pass the gap. Every other caller gets an empty answer.
+ *
  * <p>Thread-safe. Before {@link #configure}, reads and writes throw {@link IllegalStateException}.
  */
 public class CatalogueRemoteLogMetadataManager implements RemoteLogMetadataManager {

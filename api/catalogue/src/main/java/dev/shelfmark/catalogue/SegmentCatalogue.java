@@ -134,22 +134,44 @@ public final class SegmentCatalogue {
 
     /** Finds the finished segment that holds an offset in an epoch. See {@link PartitionIndex#lookup}. */
     public <T> Optional<T> lookup(PartitionKey key, int epoch, long offset, Function<SegmentRecord, T> mapper) {
+        return lookupOr(key, epoch, offset, Optional::empty).map(mapper);
+    }
+
+    /**
+     * Like {@link #lookup}, but leaves the answer to {@code inGap} if no segment holds the offset although later
+     * offsets have been tiered. A lookup past the last segment therefore costs nothing extra.
+     */
+    public Optional<SegmentRecord> lookupOr(
+            PartitionKey key, int epoch, long offset, Supplier<Optional<SegmentRecord>> inGap) {
         PartitionGuard.Check check = guard.beforeRead(key);
         PartitionIndex cached = cachedIndex(key);
         PartitionIndex index =
                 cached != null ? cached : partialIndex(key, new Selection.Holding(offset, true), unused -> {});
-        Optional<T> found = index.lookup(epoch, offset, mapper);
+        Optional<SegmentRecord> found = index.lookup(epoch, offset, Function.identity());
         if (found.isPresent()) {
             check.requireUnlocked(index.summary());
             return found;
         }
         check.requireComplete(index.summary());
-        if (cached != null || !mayHaveBeenTiered(index.summary(), epoch, offset)) {
-            return found;
+        if (cached == null && mayHaveBeenTiered(index.summary(), epoch, offset)) {
+            // The segment was either deleted or lost. A full load tells which, because it fails if the number of rows
+            // differs from the summary's count. Without this check, consumers would silently skip a lost segment.
+            index = fullIndex(key);
+            found = index.lookup(epoch, offset, Function.identity());
         }
-        // The segment was either deleted or lost. A full load tells which, because it fails if the number of rows
-        // differs from the summary's count. Without this check, consumers would silently skip a lost segment.
-        return fullIndex(key).lookup(epoch, offset, mapper);
+        boolean isFollowed = index.summary().highestOffsets().tailMap(epoch, true).values().stream()
+                .anyMatch(highest -> highest > offset);
+        return isFollowed ? found.or(inGap) : found;
+    }
+
+    /** Returns all segments of a partition, as the store confirms them during this call, and so fails in an outage. */
+    public PartitionIndex confirmedIndex(PartitionKey key) {
+        PartitionGuard.Check check = guard.beforeRead(key);
+        ReadPolicy caller = reads.readPolicy.get();
+        circuitBreaker.checkAllowed(caller);
+        PartitionIndex index = refresh(key, cacheEntry(key), ticker.nanoTime(), caller.idleTimeout());
+        check.requireComplete(index.summary());
+        return requireNotDeleted(key, index);
     }
 
     /** Finds the next segment that may have a transaction index. See {@link PartitionIndex#nextWithTxnIndex}. */

@@ -389,11 +389,11 @@ final class Cluster {
         }
     }
 
-    /** Consumers do not ask whether the plugin is ready. On their own threads, each refusal would really sleep. */
+    /** Consumers do not ask whether the plugin is ready. */
     private void consume(Partition partition, Replica replica) {
         TieredReads reads = new TieredReads(process(replica.broker), partition, replica);
-        KafkaThread.COPY.run(loop, reads::readTieredRecords);
-        KafkaThread.COPY.run(
+        KafkaThread.READER.run(loop, reads::readTieredRecords);
+        KafkaThread.READER.run(
                 loop,
                 () -> reads.findAbortedTransaction(
                         replica.localStart() - loop.jitter().nextInt(20)));

@@ -3,6 +3,7 @@ package dev.shelfmark.simulation;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
+import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.CoordinationState;
@@ -97,6 +98,11 @@ final class Database {
 
     /** Raises a partition's version by one, as the late report of a former leader does. */
     void commitNothing(PartitionKey key, PartitionSummary summary) {
+        commitKeepingSummary(key, summary);
+    }
+
+    /** Writes rows, and changes only the version of their summary. */
+    void commitKeepingSummary(PartitionKey key, PartitionSummary summary, SegmentRecord... rows) {
         PartitionSummary next = new PartitionSummary(
                 summary.version() + 1,
                 summary.topicName(),
@@ -105,7 +111,7 @@ final class Database {
                 summary.deletion(),
                 summary.storedOffsets());
         PartitionCommit commit =
-                new PartitionCommit(summary.lastCommit(), next, List.of(), List.of()).stamped(loop.jitter());
+                new PartitionCommit(summary.lastCommit(), next, List.of(rows), List.of()).stamped(loop.jitter());
         primary.write(loop.nanoTime(), store -> store.commit(key, commit));
     }
 

@@ -2,13 +2,16 @@ package dev.shelfmark.simulation;
 
 import dev.shelfmark.catalogue.rules.DeletionMark;
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.store.SegmentRecord;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicIdPartition;
@@ -59,6 +62,8 @@ final class History {
         REPLICA_IS_REASSIGNED,
         UNCLEAN_ELECTION,
         TIERING_IS_TURNED_OFF_AND_ON,
+        SEGMENT_IS_LOST,
+        ROW_IS_DELETED,
         OPERATOR_REPAIRS
     }
 
@@ -97,6 +102,10 @@ final class History {
 
     List<String> notes() {
         return loop.notes();
+    }
+
+    boolean hasPassedAGap() {
+        return cluster.partitions().stream().anyMatch(partition -> partition.passes > 0);
     }
 
     boolean neededRepair() {
@@ -183,6 +192,8 @@ final class History {
                         turnTieringOnSoon(partition);
                     }
                 });
+            case SEGMENT_IS_LOST -> withAnInnerSegment(this::loseSegment);
+            case ROW_IS_DELETED -> withAnInnerSegment(operator::deleteRow);
             case OPERATOR_REPAIRS -> withAPartition(operator::repair);
         }
     }
@@ -214,6 +225,34 @@ final class History {
         if (!cluster.partitions().isEmpty()) {
             action.accept(loop.oneOf(cluster.partitions()));
         }
+    }
+
+    /** Chooses a finished segment that no replica has on its disk any more, and that is not the last one. */
+    private void withAnInnerSegment(BiConsumer<Partition, SegmentRecord> action) {
+        withAPartition(partition -> {
+            long local = partition.replicas.values().stream()
+                    .mapToLong(Replica::localStart)
+                    .min()
+                    .orElseThrow();
+            List<SegmentRecord> inner = operator.rows(partition).stream()
+                    .filter(row -> row.finished()
+                            && row.startOffset() > partition.retainedFrom
+                            && row.endOffset() + 10 < local)
+                    .toList();
+            if (partition.isTiered && !inner.isEmpty() && !DeletionMark.isOn(operator.summary(partition))) {
+                action.accept(partition, loop.oneOf(inner));
+            }
+        });
+    }
+
+    private void loseSegment(Partition partition, SegmentRecord row) {
+        loop.note("the objects of " + partition + " with offset " + row.startOffset() + " are lost");
+        partition.loseObjectsWith(row.startOffset(), Objects.requireNonNull(partition.leadership).log);
+        after(loop.seconds(0, 10), () -> {
+            if (cluster.partitions().contains(partition) && partition.isTiered) {
+                operator.repair(partition);
+            }
+        });
     }
 
     private Replica aReplicaOf(Partition partition) {

@@ -9,6 +9,7 @@ enum KafkaThread {
     FOLLOWER("kafka-rlm-follower-thread-pool-0"),
     RETENTION("kafka-rlm-expiration-thread-pool-0"),
     METADATA("kafka-1-metadata-loader-event-handler"),
+    READER("remote-log-reader-0"),
     FETCHER("ReplicaFetcherThread-0-1");
 
     private final String threadName;

@@ -76,11 +76,12 @@ final class Leadership {
                 break;
             }
         }
-        if (found > partition.retainedFrom) {
+        if (found > partition.firstIntact(log, partition.retainedFrom)) {
             broker.violate("would move the log start offset of " + partition + " from " + partition.retainedFrom
                     + " to " + found);
         } else if (isActive()) {
             log.raiseLogStart(found);
+            partition.retainedFrom = Math.max(partition.retainedFrom, found);
         }
     }
 

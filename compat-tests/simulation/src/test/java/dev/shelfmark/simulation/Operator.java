@@ -61,6 +61,14 @@ final class Operator {
         return rows;
     }
 
+    /** Deletes a row by hand, so that the summary goes on counting it. */
+    void deleteRow(Partition partition, SegmentRecord row) {
+        loop.note("somebody deletes the row of " + partition + " from offset " + row.startOffset());
+        PartitionSummary summary = summary(partition);
+        database.commitKeepingSummary(
+                partition.key(), summary, inState(row, SegmentState.DELETE_SEGMENT_FINISHED, summary.version() + 1));
+    }
+
     /** Makes the rows those of the objects that the log needs, in a new generation and without a deletion mark. A partition without a leader is left. */
     void repair(Partition partition) {
         Leadership leadership = cluster.leadershipOf(partition);

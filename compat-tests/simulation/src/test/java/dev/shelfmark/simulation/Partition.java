@@ -1,12 +1,16 @@
 package dev.shelfmark.simulation;
 
 import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.plugin.broker.EpochOffset;
 import dev.shelfmark.store.PartitionKey;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
@@ -22,7 +26,15 @@ final class Partition {
     final Map<Integer, Replica> replicas = new TreeMap<>();
     final Map<Uuid, RemoteLogSegmentMetadata> bucket = new LinkedHashMap<>();
 
-    /** Every record from this offset on must stay readable. */
+    /** The segments whose objects a fault has destroyed, and the records that only they had. */
+    final Set<Uuid> lostSegments = new HashSet<>();
+
+    private final Set<EpochOffset> lostRecords = new HashSet<>();
+
+    /** How often a consumer has passed a gap. */
+    int passes;
+
+    /** Every intact record from this offset on must stay readable. */
     long retainedFrom;
 
     /** The end of the last upload that a leader has seen acknowledged. */
@@ -60,6 +72,28 @@ final class Partition {
 
     List<Replica> inSync() {
         return replicas.values().stream().filter(replica -> replica.isInSync).toList();
+    }
+
+    /** Destroys every object that has a log's record at this offset. */
+    void loseObjectsWith(long offset, Replica log) {
+        List<RemoteLogSegmentMetadata> lost = bucket.values().stream()
+                .filter(object -> log.holds(object, offset))
+                .toList();
+        lost.forEach(object -> lostSegments.add(object.remoteLogSegmentId().id()));
+        bucket.keySet().removeAll(lostSegments);
+        lost.stream()
+                .flatMapToLong(object -> LongStream.rangeClosed(object.startOffset(), object.endOffset()))
+                .filter(each -> bucket.values().stream().noneMatch(object -> log.holds(object, each)))
+                .forEach(each -> lostRecords.add(new EpochOffset(log.epochAt(each), each)));
+    }
+
+    /** Returns the first offset of a log, from this one on, whose record has not been lost. */
+    long firstIntact(Replica log, long from) {
+        long offset = from;
+        while (lostRecords.contains(new EpochOffset(log.epochAt(offset), offset))) {
+            offset++;
+        }
+        return offset;
     }
 
     /** Kafka has learned how far a replica is tiered, and drops its local copies at once. */

@@ -105,6 +105,15 @@ final class Replica {
                 && segment.segmentLeaderEpochs().equals(epochsBetween(segment.startOffset(), segment.endOffset()));
     }
 
+    /** Whether a segment has this log's record at an offset. */
+    boolean holds(RemoteLogSegmentMetadata segment, long offset) {
+        NavigableMap<Integer, Long> starts = segment.segmentLeaderEpochs();
+        int epoch = epochAt(offset);
+        Map.Entry<Integer, Long> next = starts.higherEntry(epoch);
+        return starts.getOrDefault(epoch, Long.MAX_VALUE) <= offset
+                && offset < (next == null ? segment.endOffset() + 1 : next.getValue());
+    }
+
     /** Returns the first offset at which this log and another one differ. */
     long divergenceFrom(Replica other) {
         for (int epoch : epochs.descendingKeySet()) {

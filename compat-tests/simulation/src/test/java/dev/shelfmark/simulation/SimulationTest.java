@@ -25,9 +25,12 @@ class SimulationTest {
             run(REPLAYED_SEED);
             return;
         }
+        int withGaps = 0;
         for (long seed = 0; seed < 100; seed++) {
-            run(seed);
+            withGaps += run(seed).hasPassedAGap() ? 1 : 0;
         }
+
+        assertThat(withGaps).as("histories in which a consumer passes a gap").isGreaterThan(2);
     }
 
     @Test

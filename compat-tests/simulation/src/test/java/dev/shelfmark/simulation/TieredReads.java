@@ -10,27 +10,42 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
  */
 record TieredReads(BrokerProcess broker, Partition partition, Replica replica) {
 
+    /** A consumer gets past whatever has been given up, and skips nothing else. */
     void readTieredRecords() throws RemoteStorageException {
         long offset = Math.max(partition.retainedFrom, replica.logStart);
         while (offset < replica.localStart()) {
-            int epoch = replica.epochAt(offset);
-            Optional<RemoteLogSegmentMetadata> found =
-                    broker.plugin.remoteLogSegmentMetadata(partition.id, epoch, offset);
-            if (found.isEmpty()
-                    || !partition.bucket.containsKey(
-                            found.get().remoteLogSegmentId().id())) {
-                broker.violate("cannot read offset " + offset + " of " + partition + ": no "
-                        + (found.isEmpty() ? "segment" : "object"));
+            RemoteLogSegmentMetadata found = broker.plugin
+                    .remoteLogSegmentMetadata(partition.id, replica.epochAt(offset), offset)
+                    .orElse(null);
+            long intact = partition.firstIntact(replica, offset);
+            if (found == null) {
+                // Only a later segment leads past a gap, and the broker's own records may not be tiered yet.
+                if (intact < replica.localStart()) {
+                    broker.violate("cannot read offset " + intact + " of " + partition + ": no segment at " + offset);
+                }
                 return;
             }
-            offset = Math.min(found.get().endOffset() + 1, replica.endOf(epoch));
+            long first = Math.max(offset, found.startOffset());
+            if (first > Math.min(intact, replica.localStart()) || !replica.holds(found, first)) {
+                broker.violate("leads a consumer of " + partition + " from offset " + offset + " to " + found);
+                return;
+            }
+            if (!partition.bucket.containsKey(found.remoteLogSegmentId().id())) {
+                // The consumer waits here until the operator has retired the row.
+                if (!partition.lostSegments.contains(found.remoteLogSegmentId().id())) {
+                    broker.violate("cannot read offset " + offset + " of " + partition + ": no object");
+                }
+                return;
+            }
+            partition.passes += first > offset ? 1 : 0;
+            offset = Math.min(found.endOffset() + 1, replica.endOf(replica.epochAt(first)));
         }
     }
 
     /** Without the marker, a consumer would take aborted records for committed ones. */
     void findAbortedTransaction(long from) throws RemoteStorageException {
         long marker = Partition.nextAbortMarker(Math.max(from, Math.max(partition.retainedFrom, replica.logStart)));
-        if (marker < replica.localStart()) {
+        if (marker < replica.localStart() && partition.firstIntact(replica, marker) == marker) {
             Optional<RemoteLogSegmentMetadata> found =
                     broker.plugin.nextSegmentWithTxnIndex(partition.id, replica.epochAt(marker), marker);
             if (found.isEmpty() || found.get().startOffset() > marker) {

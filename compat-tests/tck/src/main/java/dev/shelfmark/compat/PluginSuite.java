@@ -3,6 +3,7 @@ package dev.shelfmark.compat;
 import dev.shelfmark.compat.plugin.DeletionContract;
 import dev.shelfmark.compat.plugin.FailoverContract;
 import dev.shelfmark.compat.plugin.FreshnessContract;
+import dev.shelfmark.compat.plugin.GapsContract;
 import dev.shelfmark.compat.plugin.GateContract;
 import dev.shelfmark.compat.plugin.ModelContract;
 import dev.shelfmark.compat.plugin.OutageContract;
@@ -20,6 +21,7 @@ public abstract class PluginSuite {
             FailoverContract.class,
             OutageContract.class,
             FreshnessContract.class,
+            GapsContract.class,
             ModelContract.class);
 
     @Test

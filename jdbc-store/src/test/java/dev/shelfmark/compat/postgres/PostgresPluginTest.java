@@ -8,6 +8,7 @@ import dev.shelfmark.compat.plugin.DegradedStoreContract;
 import dev.shelfmark.compat.plugin.DeletionContract;
 import dev.shelfmark.compat.plugin.FailoverContract;
 import dev.shelfmark.compat.plugin.FreshnessContract;
+import dev.shelfmark.compat.plugin.GapsContract;
 import dev.shelfmark.compat.plugin.GateContract;
 import dev.shelfmark.compat.plugin.ModelContract;
 import dev.shelfmark.compat.plugin.OutageContract;
@@ -49,6 +50,9 @@ final class PostgresPluginTest extends PluginSuite {
 
     @Nested
     final class UnderOutages extends OutageContract {}
+
+    @Nested
+    final class Gaps extends GapsContract {}
 
     @Nested
     final class Freshness extends FreshnessContract {

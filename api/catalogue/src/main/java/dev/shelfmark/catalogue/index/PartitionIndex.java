@@ -9,6 +9,7 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -114,16 +115,31 @@ public final class PartitionIndex {
      * at or after the offset.
      */
     public <T> Optional<T> nextWithTxnIndex(int epoch, long offset, Function<SegmentRecord, T> mapper) {
+        return next(epoch, offset, true).map(mapper);
+    }
+
+    /** Returns the lowest offset, from the given one on, for which a {@link #lookup} finds a segment in this epoch. */
+    public OptionalLong firstHeld(int epoch, long offset) {
+        return next(epoch, offset, false).stream()
+                .map(SegmentRecord::leaderEpochs)
+                .mapToLong(epochs -> Math.max(offset, epochs.startOffset(epochs.position(epoch))))
+                .findFirst();
+    }
+
+    private Optional<SegmentRecord> next(int epoch, long offset, boolean needsTxnIndex) {
         for (int c = Math.max(0, SegmentChunk.floor(firstStartOffsets, offset - summary.maxOffsetSpan() - 1));
                 c < chunks.length;
                 c++) {
             SegmentChunk chunk = chunks[c];
-            if (!chunk.anyTxnIndex() || chunk.maxEndOffset() < offset || !chunk.mayHaveEpoch(epoch)) {
+            if ((needsTxnIndex && !chunk.anyTxnIndex())
+                    || chunk.maxEndOffset() < offset
+                    || !chunk.mayHaveEpoch(epoch)) {
                 continue;
             }
             for (int i = 0; i < chunk.size(); i++) {
-                if (chunk.finishedWithTxnIndex(i) && chunk.reaches(i, epoch, offset)) {
-                    return Optional.of(mapper.apply(chunk.segment(i)));
+                if ((needsTxnIndex ? chunk.finishedWithTxnIndex(i) : chunk.finished(i))
+                        && chunk.reaches(i, epoch, offset)) {
+                    return Optional.of(chunk.segment(i));
                 }
             }
         }

@@ -1,7 +1,7 @@
 package dev.shelfmark.plugin.broker;
 
 import dev.shelfmark.catalogue.ReadCircuitBreaker.ReadPolicy;
-import dev.shelfmark.retry.Backoff;
+import dev.shelfmark.retry.Ticker;
 import java.time.Duration;
 
 /**
@@ -9,7 +9,7 @@ import java.time.Duration;
  * different tasks call the same method. For example, a lookup can come from remote-log-reader threads, which may wait,
  * and from replica fetchers, which must not. Only the thread's name tells them apart. A thread with an unknown name is
  * treated with the most caution: it never waits long, and we assume that it may be running the copy task or deleting a
- * partition. The only safeguard that needs a known name is {@link RetentionCycles}.
+ * partition. Only {@link RetentionCycles} and the passing of gaps need a known name.
  *
  * <p>Other packages do not check the kind directly, but use methods such as {@link #mayStartAReplica}.
  */
@@ -60,9 +60,9 @@ public enum BrokerThread {
      * Returns the failure, but first sleeps briefly if the caller is a {@link #REMOTE_READER}. A consumer fetches again
      * at once after an error, so errors without a delay would flood the broker with fetches and log lines.
      */
-    public static RuntimeException delayed(RuntimeException failure) {
-        if (current() == REMOTE_READER) {
-            Backoff.sleep(FAILURE_DELAY);
+    public static RuntimeException delayed(RuntimeException failure, Ticker ticker) {
+        if (readsForAConsumer()) {
+            ticker.sleep(FAILURE_DELAY);
         }
         return failure;
     }
@@ -99,6 +99,11 @@ public enum BrokerThread {
     /** Whether the calling thread may be a replica fetcher, which starts a new log after the segment that it looks up. */
     public static boolean mayStartAReplica() {
         return current() == OTHER;
+    }
+
+    /** Whether the calling thread certainly reads records for a consumer, who may be led past a gap. */
+    public static boolean readsForAConsumer() {
+        return current() == REMOTE_READER;
     }
 
     /** Whether the calling thread certainly runs a leader's uploads or its retention. */

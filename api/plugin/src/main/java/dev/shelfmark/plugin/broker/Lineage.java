@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
 /**
@@ -29,6 +30,16 @@ public record Lineage(List<EpochOffset> starts) {
     /** The offset below which Kafka has forgotten the epochs, because it has given up the records. */
     long firstOffset() {
         return starts.isEmpty() ? 0 : starts.get(0).offset();
+    }
+
+    /** Returns the epochs of the log from an offset on, with that offset as the start of the first. */
+    public List<EpochOffset> from(long offset) {
+        if (starts.isEmpty()) {
+            return starts;
+        }
+        EpochOffset first = new EpochOffset(epochAt(offset), offset);
+        return Stream.concat(Stream.of(first), starts.stream().filter(start -> start.epoch() > first.epoch()))
+                .toList();
     }
 
     /** Whether the segment and the log agree on the epoch of each record, as far as the log remembers. */

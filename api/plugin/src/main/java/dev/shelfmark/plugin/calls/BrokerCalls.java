@@ -214,7 +214,7 @@ public final class BrokerCalls {
                 case NEITHER -> throw reads.reject(read);
             };
         } catch (ReplicaNotAvailableException e) {
-            throw BrokerThread.delayed(e);
+            throw reads.delayed(e);
         }
     }
 

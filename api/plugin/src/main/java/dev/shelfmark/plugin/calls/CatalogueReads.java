@@ -7,6 +7,7 @@ import dev.shelfmark.errors.LogThrottle;
 import dev.shelfmark.kafka.KafkaExceptions;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.plugin.broker.BrokerThread;
+import dev.shelfmark.plugin.broker.EpochOffset;
 import dev.shelfmark.plugin.broker.FollowerPolls;
 import dev.shelfmark.plugin.broker.LogStartProtection;
 import dev.shelfmark.plugin.cluster.CallGate;
@@ -45,6 +46,7 @@ public final class CatalogueReads {
     private final CallGate gate;
     private final SegmentCatalogue catalogue;
     private final Failover failover;
+    private final GapPassage gaps;
     private final DeletionWrites deletions;
     private final RlmmMetrics metrics;
     private final Ticker ticker;
@@ -55,12 +57,14 @@ public final class CatalogueReads {
             CallGate gate,
             SegmentCatalogue catalogue,
             Failover failover,
+            GapPassage gaps,
             DeletionWrites deletions,
             RlmmMetrics metrics,
             Ticker ticker) {
         this.gate = gate;
         this.catalogue = catalogue;
         this.failover = failover;
+        this.gaps = gaps;
         this.deletions = deletions;
         this.metrics = metrics;
         this.ticker = ticker;
@@ -70,7 +74,13 @@ public final class CatalogueReads {
     Optional<RemoteLogSegmentMetadata> lookup(TopicIdPartition partition, int epoch, long offset)
             throws RemoteStorageException {
         return answer(Read.LOOKUP, partition, key -> {
-            Optional<SegmentRecord> found = catalogue.lookup(key, epoch, offset, Function.identity());
+            Optional<SegmentRecord> found = catalogue.lookupOr(
+                    key,
+                    epoch,
+                    offset,
+                    () -> BrokerThread.readsForAConsumer()
+                            ? gaps.nextSegment(partition.topic(), key, new EpochOffset(epoch, offset))
+                            : Optional.empty());
             // Only a replica discards local data because of a lookup, so a consumer's lookup need not wait for the
             // journal.
             if (found.isPresent() && BrokerThread.mayStartAReplica()) {
@@ -173,6 +183,10 @@ public final class CatalogueReads {
     ReplicaNotAvailableException reject(Read read) {
         metrics.recordRejection(read.label);
         return KafkaExceptions.notReady(gate.whyThereIsNoSource(ticker.nanoTime()));
+    }
+
+    RuntimeException delayed(RuntimeException failure) {
+        return BrokerThread.delayed(failure, ticker);
     }
 
     void forget(Set<PartitionKey> partitions) {

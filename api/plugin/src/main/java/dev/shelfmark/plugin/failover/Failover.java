@@ -276,6 +276,11 @@ public final class Failover {
         return (assignments.isLed(key) && scheduler.quarantines().containsKey(key)) || locks.isLocked(key);
     }
 
+    /** Whether a partition is quarantined, or might be if its log could have been compared with the journal. */
+    public boolean mayLackRows(PartitionKey key) {
+        return isQuarantined(key) || logComparison.hasFailed(key);
+    }
+
     /** Returns this broker's partitions that are waiting for a repair, with the most serious cause first. */
     public List<QuarantinedPartition> quarantinedPartitions() {
         Map<PartitionKey, Quarantine> causes = new HashMap<>();

@@ -134,6 +134,10 @@ final class LogComparison {
         failures.remove(key);
     }
 
+    boolean hasFailed(PartitionKey key) {
+        return failures.containsKey(key);
+    }
+
     /** Returns why the comparison failed for one of this broker's partitions, or empty if there is no failure. */
     Optional<String> failure() {
         return failures.entrySet().stream()

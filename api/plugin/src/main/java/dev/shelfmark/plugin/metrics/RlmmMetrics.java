@@ -236,6 +236,10 @@ public final class RlmmMetrics implements StoreListener, CatalogueListener, Auto
                 "commits whose answer was lost and whose outcome was found by reading");
     }
 
+    public void gapPassed() {
+        increment("gap-passes-total", "reads for consumers that continued after a gap");
+    }
+
     public void listShortened() {
         increment("shortened-lists-total", "lists from which segments were left out to protect records");
     }

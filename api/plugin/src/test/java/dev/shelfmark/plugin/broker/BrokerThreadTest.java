@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.catalogue.ReadCircuitBreaker.ReadPolicy;
 import dev.shelfmark.config.RlmmConfig;
+import dev.shelfmark.retry.Ticker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,7 +93,7 @@ class BrokerThreadTest {
         FutureTask<Duration> took = new FutureTask<>(() -> {
             long began = System.nanoTime();
             RuntimeException failure = new IllegalStateException();
-            assertThat(BrokerThread.delayed(failure)).isSameAs(failure);
+            assertThat(BrokerThread.delayed(failure, Ticker.SYSTEM)).isSameAs(failure);
             return Duration.ofNanos(System.nanoTime() - began);
         });
         new Thread(took, "remote-log-reader-0").start();

@@ -103,7 +103,8 @@ final class MetricValuesTest {
                 metrics::answeredDuringOutage,
                 metrics::conflicted,
                 metrics::outcomeUnknown,
-                metrics::listShortened);
+                metrics::listShortened,
+                metrics::gapPassed);
         for (int i = 1; i <= events.size(); i++) {
             Collections.nCopies(i, events.get(i - 1)).forEach(Runnable::run);
         }
@@ -133,6 +134,7 @@ final class MetricValuesTest {
                         "outage-answers-total 2.0",
                         "commit-conflicts-total 3.0",
                         "commit-outcomes-unknown-total 4.0",
-                        "shortened-lists-total 5.0");
+                        "shortened-lists-total 5.0",
+                        "gap-passes-total 6.0");
     }
 }

@@ -4,6 +4,7 @@ import dev.shelfmark.compat.PluginSuite;
 import dev.shelfmark.compat.plugin.DeletionContract;
 import dev.shelfmark.compat.plugin.FailoverContract;
 import dev.shelfmark.compat.plugin.FreshnessContract;
+import dev.shelfmark.compat.plugin.GapsContract;
 import dev.shelfmark.compat.plugin.GateContract;
 import dev.shelfmark.compat.plugin.ModelContract;
 import dev.shelfmark.compat.plugin.OutageContract;
@@ -34,6 +35,9 @@ final class InMemoryPluginTest extends PluginSuite {
     @Nested
     @Tag("integration")
     final class UnderOutages extends OutageContract {}
+
+    @Nested
+    final class Gaps extends GapsContract {}
 
     @Nested
     final class Freshness extends FreshnessContract {}
