@@ -123,7 +123,6 @@ public final class Roles {
                 "let the three roles connect to this database, and set their search path and missing timeouts",
                 "make this login a member of " + names.owner() + ", and create the schemas " + schema.name() + " and "
                         + schema.audit() + " for that role",
-                "revoke CREATE on the schema public from PUBLIC, if PUBLIC has it",
                 "in a new catalogue, give " + names.broker() + " and " + names.auditor()
                         + " their privileges, unless jdbc.grant.* names other roles");
     }

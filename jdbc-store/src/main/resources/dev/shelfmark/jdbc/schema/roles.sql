@@ -105,27 +105,4 @@ begin
 end
 $$;
 
--- PostgreSQL up to 14, and databases upgraded from there, let every role create functions in the schema public. What one role plants there,
--- another could run without knowing.
-do $$
-declare
-  public_owner regrole;
-begin
-  select nspowner into public_owner
-  from pg_namespace
-  where nspname = 'public' and has_schema_privilege('public', oid, 'create');
-  if not found then
-    return;
-  elsif pg_has_role(public_owner, 'usage') then
-    revoke create on schema public from public;
-    raise warning 'revoked CREATE on the schema public from PUBLIC. If another application creates tables there, run:'
-                  ' grant create on schema public to ROLE';
-  else
-    raise warning 'every role may create objects in the schema public, and only its owner % can change that', public_owner
-      using detail = 'Shelfmark''s roles are safe: they do not use that schema.',
-            hint = 'To protect other roles, have the owner run: revoke create on schema public from public';
-  end if;
-end
-$$;
-
 commit;

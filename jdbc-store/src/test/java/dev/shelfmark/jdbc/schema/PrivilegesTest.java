@@ -482,8 +482,6 @@ final class PrivilegesTest {
     void theScriptForAdministratorsIsEnough() throws IOException {
         TestDatabase empty = TestServer.shared().emptyDatabase();
         empty.execute("revoke create on database " + empty.name() + " from owner");
-        // The default up to PostgreSQL 14.
-        empty.execute("grant create on schema public to public");
         try (InputStream script = Objects.requireNonNull(SchemaMigrator.class.getResourceAsStream("roles.sql"))) {
             // As the script tells those who use another client than psql.
             empty.execute(
@@ -491,8 +489,6 @@ final class PrivilegesTest {
         }
         for (String role : List.of("shelfmark_owner", "shelfmark_broker", "shelfmark_auditor")) {
             empty.execute("alter role " + role + " password '" + role + "'");
-            assertThat(empty.query("select has_schema_privilege('" + role + "', 'public', 'create')"))
-                    .containsExactly("f");
         }
         assertThat(empty.query("select rolconnlimit from pg_roles where rolname = 'shelfmark_auditor'"))
                 .containsExactly("20");

@@ -373,21 +373,16 @@ final class RolesTest {
         }
     }
 
+    /** Up to PostgreSQL 14, every role may create tables in the schema public, and applications rely on that. */
     @Test
-    void aRevokedPrivilegeOfOtherApplicationsIsReportedWithItsCure() {
+    void otherApplicationsKeepTheirPrivileges() {
         database.execute("alter schema public owner to owner; grant create on schema public to public");
-        String cure = "grant create on schema public to ROLE";
-        String mayCreate = "select has_schema_privilege('auditor', 'public', 'create')";
         try (StoreAdministration administrator = as("owner")) {
-            assertThat(administrator.createRoles(UnaryOperator.identity())).anyMatch(step -> step.contains(cure));
-            assertThat(database.query(mayCreate)).containsExactly("f");
-
-            database.execute(cure.replace("ROLE", "auditor"));
-
             assertThat(administrator.createRoles(UnaryOperator.identity()))
                     .as("one line for each role")
                     .hasSize(3);
-            assertThat(database.query(mayCreate)).containsExactly("t");
         }
+        assertThat(database.query("select has_schema_privilege('auditor', 'public', 'create')"))
+                .containsExactly("t");
     }
 }
