@@ -15,6 +15,7 @@ import dev.shelfmark.servers.ChildProcess;
 import io.strimzi.api.kafka.model.kafka.KafkaClusterSpec;
 import io.strimzi.api.kafka.model.kafka.KafkaResources;
 import io.strimzi.api.kafka.model.kafka.KafkaSpec;
+import io.strimzi.api.kafka.model.user.KafkaUserAuthorizationSimple;
 import io.strimzi.api.kafka.model.user.KafkaUserSpec;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -268,6 +269,22 @@ class ManifestsTest {
                 .containsPattern("/shelfmark-plugins:\\d");
     }
 
+    /** On an open cluster, the first ACL of a resource shuts out everybody else. */
+    @Test
+    void theUserGetsAclsOnlyOnceTheyAreUncommented() throws IOException {
+        assertThat(STRICT.treeToValue(release.manifest("user.yaml").get("spec"), KafkaUserSpec.class)
+                        .getAuthorization())
+                .isNull();
+
+        String uncommented = Files.readString(release.manifests().resolve("user.yaml"))
+                .replaceAll("(?m)^  #(authorization|  )", "  $1");
+        assertThat(STRICT.treeToValue(new YAMLMapper().readTree(uncommented).get("spec"), KafkaUserSpec.class)
+                        .getAuthorization())
+                .isInstanceOfSatisfying(
+                        KafkaUserAuthorizationSimple.class,
+                        simple -> assertThat(simple.getAcls()).hasSize(3));
+    }
+
     @Test
     void strimzisModelHasEveryField() throws IOException {
         JsonNode kafka = release.manifest("add-to-kafka.yaml").get("spec");
@@ -276,9 +293,6 @@ class ManifestsTest {
                 .allSatisfy((key, value) -> assertThat(Stream.of(KafkaClusterSpec.FORBIDDEN_PREFIXES.split(", *", -1)))
                         .as("the prefixes of the settings that Strimzi ignores")
                         .noneMatch(key::startsWith));
-        assertThat(STRICT.treeToValue(release.manifest("user.yaml").get("spec"), KafkaUserSpec.class)
-                        .getAuthorization())
-                .isNotNull();
 
         kafka.withObject("/kafka/template/pod").put("volume", "misspelt");
         assertThatThrownBy(() -> STRICT.treeToValue(kafka, KafkaSpec.class)).hasMessageContaining("\"volume\"");
