@@ -143,11 +143,10 @@ final class ConnectAdvice {
      * Describes a known problem with the server's certificate and how to fix it. Returns null for any other failure.
      */
     private static @Nullable String explainTlsFailure(Throwable failure, String message) {
-        // A host name mismatch has no underlying exception, but every translation of the message contains the
-        // verifier's name.
-        if (message.contains("HostnameVerifier")) {
-            return "the server's certificate is for another host: " + message + ". Use a name in " + JdbcStoreConfig.URL
-                    + " that the certificate has";
+        HostNameCheck.WrongHost wrongHost = Causes.first(failure, HostNameCheck.WrongHost.class);
+        if (wrongHost != null) {
+            return wrongHost.getMessage() + ": use a name in " + JdbcStoreConfig.URL
+                    + " that the certificate has and that leads to this server, or add the host to the certificate";
         }
         if (message.contains("root certificate") && Causes.describeRoot(failure).contains("No such file")) {
             return message + ": " + AUTHORITY;

@@ -88,6 +88,7 @@ final class PrimaryConnector {
         all.putAll(properties);
         all.putAll(urlParameters);
         ServerTrust.chooseAuthorities(all);
+        all.putIfAbsent(PGProperty.SSL_HOSTNAME_VERIFIER.getName(), HostNameCheck.class.getName());
         PGProperty.TARGET_SERVER_TYPE.set(all, "any");
         // To the driver, 0 means no limit.
         PGProperty.LOGIN_TIMEOUT.set(all, Math.max(1, PostgresDataSource.seconds(deadline.left(loginTimeout))));

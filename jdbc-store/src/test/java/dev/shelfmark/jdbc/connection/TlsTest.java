@@ -137,7 +137,8 @@ final class TlsTest {
         reload("expired");
         refused(verifyFull(), "the server's certificate expired (NotAfter: ", "renew it");
         reload("elsewhere");
-        refused(verifyFull(), "the server's certificate is for another host: ", "localhost");
+        refused(verifyFull(), "the server's certificate is for db.example.com, but not for localhost", "jdbc.url");
+        connect(settings("postgres", verifyFull().replace("verify-full", "verify-ca")));
         reload("good");
         connect(settings("postgres", verifyFull()));
     }
@@ -207,7 +208,8 @@ final class TlsTest {
         try (AutoCloseable store = property("javax.net.ssl.trustStore", home.resolve("trusted"));
                 AutoCloseable user = property("user.home", home);
                 AutoCloseable certificate = () -> reload("good")) {
-            assertThatThrownBy(() -> connect(remote("postgres", ""))).hasMessageContaining("is for another host");
+            assertThatThrownBy(() -> connect(remote("postgres", ""))).hasMessageContaining("is for localhost, but");
+            connect(settings("postgres", "sslmode=verify-full"));
             reload("remote");
             connect(remote("token", ""));
             connect(remote(
