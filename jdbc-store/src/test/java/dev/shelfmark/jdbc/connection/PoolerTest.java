@@ -2,6 +2,7 @@ package dev.shelfmark.jdbc.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import dev.shelfmark.jdbc.JdbcStoreProvider;
@@ -26,12 +27,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -141,6 +146,35 @@ final class PoolerTest {
                     Connection direct = connect(database.settings(plainRole))) {
                 assertThat(ask(pooled, SETTINGS)).isEqualTo(ask(direct, SETTINGS));
             }
+        }
+    }
+
+    @Test
+    void aClientThatFollowsTheHintOfTheViewsLeavesTheirGuardOnForOthers() throws Exception {
+        TestDatabase database = install("outdated");
+        String count = "select count(*) from shelfmark_audit.segments";
+        try (PgBouncer pooler = pooler(PgBouncer.Mode.TRANSACTION, "default_pool_size = 4")) {
+            Map<String, String> owner = through(pooler, database, OWNER);
+            migrate(owner);
+            try (CatalogueStore store = open(through(pooler, database, BROKER))) {
+                Fixtures.commit(
+                        store, Fixtures.partition(), 0, Fixtures.segment(0, SegmentState.COPY_SEGMENT_FINISHED, 1));
+            }
+        }
+        try (PgBouncer pooler = pooler(PgBouncer.Mode.TRANSACTION, "default_pool_size = 1");
+                Connection curious = DriverManager.getConnection(
+                        through(pooler, database, OWNER).get(JdbcStoreConfig.URL), OWNER, OWNER);
+                Statement statement = curious.createStatement();
+                Connection other = connect(through(pooler, database, OWNER))) {
+            String error = catchThrowable(() -> ask(curious, count)).getMessage();
+            Matcher advised = Pattern.compile("\"([^\"]*show_outdated[^\"]*)\"").matcher(String.valueOf(error));
+            assertThat(advised.find()).as(error).isTrue();
+
+            statement.execute(advised.group(1));
+            assertThat(ask(curious, count)).isEqualTo("1");
+            statement.execute("commit");
+
+            assertThatThrownBy(() -> ask(other, count)).hasMessageContaining("may be out of date");
         }
     }
 

@@ -75,7 +75,7 @@ final class AuditViewsTest {
                 String query = "select * from shelfmark_audit." + view + " where topic = '" + cluster + "'";
                 assertThatThrownBy(() -> asAuditor(database, query))
                         .hasMessageContainingAll(
-                                "cluster " + cluster, "where source_of_truth", "set shelfmark.show_outdated = on");
+                                "cluster " + cluster, "where source_of_truth", "shelfmark.show_outdated");
             }
         }
         assertThatThrownBy(() -> asAuditor(

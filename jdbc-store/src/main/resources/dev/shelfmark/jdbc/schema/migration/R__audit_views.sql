@@ -58,6 +58,7 @@ comment on function epoch_ranges(integer[], bigint[], bigint) is 'Returns the fi
 -- Leaving out an outdated cluster would read as "all erased", so the views fail instead. They call this function in a
 -- condition on topic_partition. PostgreSQL tests the cheapest of a table's conditions first, so the high cost lets a
 -- query's own conditions on the cluster, the topic or source_of_truth remove a partition before it gets here.
+-- The hint says "set local", because behind a pooler a session's setting would turn the guard off for other clients.
 create or replace function allow_outdated(cluster_id text) returns boolean
   language plpgsql stable parallel safe cost 100 set search_path = pg_catalog, pg_temp
   as $$
@@ -69,7 +70,7 @@ begin
     using errcode = 'object_not_in_prerequisite_state',
           detail = 'The view clusters has the state of each cluster.',
           hint = 'To ask about the other clusters, add "where source_of_truth", or name them by cluster_id.'
-                 ' To see the old rows anyway, run "set shelfmark.show_outdated = on".';
+                 ' To see the old rows anyway, run "begin; set local shelfmark.show_outdated = on" before the query, and "commit" after it.';
 end
 $$;
 comment on function allow_outdated(text) is 'Fails with a message that names the cluster, unless the setting shelfmark.show_outdated is on.';
