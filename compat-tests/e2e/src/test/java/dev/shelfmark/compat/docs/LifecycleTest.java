@@ -143,6 +143,10 @@ final class LifecycleTest {
 
     private void move() throws Exception {
         assertThatThrownBy(() -> run("Delete a cluster", 0)).hasMessageContaining("may still be running");
+        server.execute("kafka", """
+                set role shelfmark_owner;
+                create materialized view shelfmark_audit.costs as select * from shelfmark_audit.topics;
+                grant select on shelfmark_audit.costs to shelfmark_auditor""");
         run("Move the catalogue", 0);
         SOON.until(() -> server.number(
                         "kafka",
