@@ -26,8 +26,8 @@ public sealed class AuditException extends RuntimeException permits HistoryGapEx
         /** The history cannot be followed without a gap. The exception is a {@link HistoryGapException}. */
         HISTORY_GAP,
         /**
-         * The catalogue is not the source of truth of a selected cluster, so its rows may be out of date. See
-         * {@link Catalogue#allowingOutdated}.
+         * The catalogue is not the source of truth of a selected cluster, or may lack rows of a selected partition, for
+         * example in a quarantine. See {@link Catalogue#allowingOutdated}.
          */
         OUTDATED
     }

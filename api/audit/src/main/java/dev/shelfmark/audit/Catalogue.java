@@ -16,7 +16,6 @@ import java.util.stream.Stream;
  * <pre>{@code
  * try (Catalogue catalogue = Catalogue.open(Path.of("auditor.properties"))) {
  *     Filter old = Filter.all().topic("orders").olderThan(Instant.parse("2026-01-01T00:00:00Z"));
- *     catalogue.warnings(old).forEach(System.err::println);
  *     catalogue.segments(old).forEach(segment -> System.out.println(segment.id()));
  * }
  * }</pre>
@@ -29,14 +28,15 @@ import java.util.stream.Stream;
  * be included once in each state. In general, a segment that is uploaded or deleted during the call may or may not be
  * included. To leave capacity for the brokers, the catalogue pauses between its requests.
  *
- * <h2>Outdated clusters</h2>
+ * <h2>Outdated rows</h2>
  *
  * Before a cluster's cutover, after a rollback and during a recovery, the catalogue is not its
- * {@linkplain Cluster#sourceOfTruth source of truth}. A question that selects such a cluster fails with
- * {@link AuditException.Kind#OUTDATED}, because an old or empty answer would look like a current one. {@link #history} and
- * {@link #changesAfter} first deliver what was recorded, while {@link #clusters}, {@link #warnings} and the two methods that
- * return a position always work. To ask about another cluster of the same catalogue, name it with
- * {@link Filter#cluster(String)}.
+ * {@linkplain Cluster#sourceOfTruth source of truth}. Rows may also be missing while brokers refuse the catalogue, or have
+ * quarantined a partition. A question whose filter has such {@linkplain #warnings warnings} fails with
+ * {@link AuditException.Kind#OUTDATED}, because an old or empty answer would look like a current one, but you can still ask
+ * about other clusters and partitions. {@link #history} first delivers what was recorded. So does {@link #changesAfter},
+ * which fails in this way only for a cluster with another source of truth. {@link #clusters}, {@link #warnings} and the two
+ * methods that return a position always work.
  *
  * <h2>Deleted topics</h2>
  *
@@ -93,8 +93,8 @@ public interface Catalogue extends AutoCloseable {
     Catalogue onUnreadable(Consumer<UnreadableRow> handler);
 
     /**
-     * Returns a view of this catalogue that also answers for the clusters whose rows may be out of date, instead of failing
-     * with {@link AuditException.Kind#OUTDATED}. {@link #warnings} names those clusters. The view shares this catalogue's
+     * Returns a view of this catalogue that also answers from rows that may be out of date or incomplete, instead of failing
+     * with {@link AuditException.Kind#OUTDATED}. {@link #warnings} says which. The view shares this catalogue's
      * connections, so closing either closes both.
      */
     Catalogue allowingOutdated();
@@ -105,8 +105,8 @@ public interface Catalogue extends AutoCloseable {
     /**
      * Returns the reasons why answers about the filter's partitions may be out of date or incomplete, as sentences that
      * you can show to a user. The list is empty in normal operation. It has an entry for each outdated
-     * cluster, and whenever brokers have noticed that the database has lost commits. In the second case the other methods
-     * still answer, so call this method before you conclude that some data does not exist.
+     * cluster, and whenever brokers have noticed that the database has lost commits or rows. The other methods then fail,
+     * unless you {@linkplain #allowingOutdated allow such answers}.
      */
     List<String> warnings(Filter filter);
 

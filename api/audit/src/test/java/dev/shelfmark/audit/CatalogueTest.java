@@ -308,7 +308,7 @@ final class CatalogueTest {
             } else {
                 assertFails(Kind.OUTDATED, () -> question.accept(catalogue.onUnreadable(row -> {})));
                 assertThatThrownBy(() -> question.accept(catalogue))
-                        .hasMessageContainingAll("cluster c ", "allowingOutdated");
+                        .hasMessageContainingAll("cluster c", "allowingOutdated");
             }
             question.accept(catalogue.allowingOutdated().onUnreadable(row -> {}));
         }
@@ -488,6 +488,53 @@ final class CatalogueTest {
                 .singleElement()
                 .asString()
                 .contains(refusal.reason());
+    }
+
+    @Test
+    void aQuestionAboutAQuarantinedPartitionFailsUntilTheQuarantineEnds() {
+        fill();
+        store.initCatalogueId("c", "id");
+        Partition doubted = catalogue.partitions(ORDERS.partition(1)).get(0);
+        Partition healthy = catalogue.partitions(ORDERS.partition(0)).get(0);
+        Quarantine quarantine =
+                Quarantine.lostCommits(store.listing().summary(orders1).version() + 1);
+        QuarantineNotice notice =
+                QuarantineNotice.of(List.of(new QuarantinedPartition(orders1, "orders", quarantine)), 0);
+        store.putBrokerRecord("c", new BrokerRecord(1, 1, BrokerStatus.of("id").withQuarantine(notice)));
+        List<Consumer<Catalogue>> questions = List.of(
+                each -> each.partitions(ORDERS),
+                each -> each.topics(ORDERS),
+                each -> each.segments(Filter.all()),
+                each -> each.history(ORDERS).forEach(change -> {}),
+                each -> each.lookUp(doubted, 100),
+                each -> each.lookUpTime(doubted, NOW, 0));
+
+        for (Consumer<Catalogue> question : questions) {
+            assertFails(Kind.OUTDATED, () -> question.accept(catalogue));
+            assertThatThrownBy(() -> question.accept(catalogue))
+                    .hasMessageContainingAll("orders-1", "shelfmark repair", "allowingOutdated");
+            question.accept(catalogue.allowingOutdated());
+        }
+        assertThat(starts(ORDERS.partition(0))).containsExactly(10L, 20L, 30L, 40L);
+        assertThat(starts(Filter.all().topic("payments"))).containsExactly(200L);
+        catalogue.lookUp(healthy, 20);
+        assertThat(catalogue.changesAfter(catalogue.oldestPosition(ORDERS)).changes())
+                .as("a feed reports lost changes as a gap instead")
+                .isNotEmpty();
+
+        put(orders1, 110, 1, 0, COPY_SEGMENT_FINISHED);
+        questions.forEach(question -> question.accept(catalogue));
+    }
+
+    @Test
+    void aQuestionFailsWhileBrokersRefuseTheCatalogue() {
+        fill();
+        store.initCatalogueId("c", "id");
+        Refusal refusal = new Refusal(Refusal.Kind.OLDER_CATALOGUE, "id", Set.of(), "it is older");
+        store.putBrokerRecord("c", new BrokerRecord(2, 1, BrokerStatus.of("id").withPause(refusal)));
+
+        assertFails(Kind.OUTDATED, () -> catalogue.segments(ORDERS));
+        assertThat(catalogue.allowingOutdated().segments(ORDERS)).hasSize(5);
     }
 
     @Test

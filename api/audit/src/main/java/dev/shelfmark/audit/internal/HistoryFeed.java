@@ -69,13 +69,16 @@ final class HistoryFeed {
         return new FeedPosition(filter, feed.clustersInUse(), cursors).text();
     }
 
-    /** Returns the selected clusters as they were before the partitions were listed. */
-    List<ClusterRecord> clusters() {
-        return clusters;
-    }
-
-    /** Delivers what the outdated clusters have recorded, and fails once that is done. */
-    Changes poll(OutdatedClusters outdated) {
+    /**
+     * Delivers what the outdated clusters have recorded, and fails once that is done. A quarantine does not stop a feed,
+     * because the changes that it misses meanwhile come later, or are reported as a gap.
+     */
+    Changes poll(boolean allowsOutdated) {
+        List<String> outdated = clusters.stream()
+                .filter(cluster ->
+                        !allowsOutdated && cluster.state().sourceOfTruth() != ClusterState.SourceOfTruth.CATALOGUE)
+                .map(ClusterRecord::clusterId)
+                .toList();
         Map<ListedPartition, Step> steps = readSteps();
         requireNoGap(steps);
 
@@ -98,7 +101,10 @@ final class HistoryFeed {
         hasMore |= changes.stream()
                 .anyMatch(change -> outdated.contains(change.partition().cluster()));
         if (!hasMore) {
-            outdated.requireNone();
+            Warnings.requireNone(outdated.stream()
+                    .map(id -> "The catalogue is not the source of truth of cluster " + id
+                            + ", so its history may have ended.")
+                    .toList());
         }
         return new Changes(changes, new FeedPosition(from.filter(), inUse, cursors).text(), hasMore);
     }

@@ -22,7 +22,6 @@ import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.PacedListing;
 import dev.shelfmark.store.admin.RecordedChange;
-import dev.shelfmark.store.cluster.ClusterRecord;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.EnumSet;
@@ -136,13 +135,14 @@ public final class ListingCatalogue implements Catalogue {
         return new ListingCatalogue(store, rows, clock, true, closed);
     }
 
-    private OutdatedClusters outdated(Supplier<List<ClusterRecord>> selected) {
-        return allowsOutdated ? OutdatedClusters.NONE : OutdatedClusters.among(ask(selected));
+    /** Returns the reasons for which a question must fail, as {@link #warnings} words them. */
+    private List<String> objections(Filter filter) {
+        return allowsOutdated ? List.of() : warnings(filter);
     }
 
-    /** Asks a question that has no right answer if one of the filter's clusters is outdated. */
+    /** Asks a question that has no right answer if the filter's rows are outdated or incomplete. */
     private <T> T askIfCurrent(Filter filter, Supplier<T> question) {
-        outdated(() -> rows.clusters(filter)).requireNone();
+        Warnings.requireNone(objections(filter));
         return ask(question);
     }
 
@@ -215,7 +215,7 @@ public final class ListingCatalogue implements Catalogue {
             throw new IllegalArgumentException("olderThan and fromOffset select segments, but not changes: " + filter);
         }
         Conditions conditions = new Conditions(filter, EnumSet.allOf(SegmentState.class));
-        OutdatedClusters outdated = outdated(() -> rows.clusters(filter));
+        List<String> objections = objections(filter);
         List<ListedPartition> partitions = ask(() -> {
             UUID segmentId = conditions.changes().segmentId();
             return segmentId == null
@@ -232,7 +232,7 @@ public final class ListingCatalogue implements Catalogue {
                                     entries.filter(conditions::selects).iterator())
                             .iterator();
                 },
-                outdated::requireNone);
+                () -> Warnings.requireNone(objections));
     }
 
     @Override
@@ -250,7 +250,7 @@ public final class ListingCatalogue implements Catalogue {
     public Changes changesAfter(String position) {
         return ask(() -> {
             HistoryFeed feed = new HistoryFeed(rows, FeedPosition.parse(position));
-            return feed.poll(outdated(feed::clusters));
+            return feed.poll(allowsOutdated);
         });
     }
 

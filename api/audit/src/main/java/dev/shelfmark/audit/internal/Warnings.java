@@ -1,10 +1,12 @@
 package dev.shelfmark.audit.internal;
 
+import dev.shelfmark.audit.AuditException;
 import dev.shelfmark.audit.Filter;
 import dev.shelfmark.audit.status.ClusterStatus;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.cluster.ClusterState;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -34,5 +36,16 @@ final class Warnings {
                         .topics()
                         .map(topics -> topic.isEmpty() || topics.matches(key.topicId(), topic))
                         .orElse(true);
+    }
+
+    /** Fails if there is a warning, because an old or empty answer would look like a current one. */
+    static void requireNone(List<String> warnings) {
+        if (!warnings.isEmpty()) {
+            throw new AuditException(
+                    AuditException.Kind.OUTDATED,
+                    String.join(" ", warnings) + " To ask about another cluster or partition, name it in the Filter."
+                            + " To read the rows as they are, use Catalogue.allowingOutdated",
+                    null);
+        }
     }
 }
