@@ -8,7 +8,6 @@ import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TolerantLeaders;
 import dev.shelfmark.tool.support.kafka.TopicStatus;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -53,7 +52,7 @@ final class LocalSearch {
     }
 
     /** Reads the local log, and makes sure that it accounts for all records together with the remote segments. */
-    void read(PartitionLog log, Instant cutOff, RemoteSearch remote, Evidence evidence, Runnable step) {
+    void read(PartitionLog log, RemoteSearch remote, Evidence evidence, Runnable step) {
         // Retention may have deleted segments since we asked for the log.
         if (!remote.hasRead(log.start(), log.localStart()) && !remote.hasRead(currentStartOf(log), log.localStart())) {
             evidence.doubt(
@@ -64,8 +63,7 @@ final class LocalSearch {
                     + ", which no client can read. Ask again once that segment has been tiered or deleted");
         }
         try {
-            brokers.firstRecordBefore(log, cutOff.toEpochMilli(), step)
-                    .ifPresent(record -> evidence.prove(record, "on the leader's disk"));
+            brokers.scanUntil(log, record -> evidence.judge(record, () -> "on the leader's disk"), step);
         } catch (CommandException e) {
             if (e.exitCode() != ExitCode.KAFKA) {
                 throw e;

@@ -83,7 +83,7 @@ public final class OldRecordSearch {
                 doubts.add("any segment can hold an older record; add --read-data to read the records");
                 for (ListedPartition partition : partitions.list()) {
                     Evidence evidence = newEvidence();
-                    new RemoteSearch(partition, cutOff, reader.listing(), evidence, context).judgeByRows();
+                    new RemoteSearch(partition, reader.listing(), evidence, context).judgeByRows();
                     add(evidence.verdictOn(partition), table);
                 }
             }
@@ -148,17 +148,17 @@ public final class OldRecordSearch {
         Evidence evidence = newEvidence();
         PartitionLog log =
                 local == null ? null : local.logOf(partition, evidence).orElse(null);
-        RemoteSearch remote = new RemoteSearch(partition, cutOff, reader.listing(), evidence, context);
+        RemoteSearch remote = new RemoteSearch(partition, reader.listing(), evidence, context);
         remote.read(objects, storage, log == null ? Long.MAX_VALUE : log.localStart(), step);
         if (!evidence.isProven() && local != null && log != null) {
-            local.read(log, cutOff, remote, evidence, step);
+            local.read(log, remote, evidence, step);
         }
         return evidence.verdictOn(partition);
     }
 
     private Evidence newEvidence() {
         context.requireRunning();
-        Evidence evidence = new Evidence();
+        Evidence evidence = new Evidence(cutOff, context.clock());
         doubts.forEach(evidence::doubt);
         return evidence;
     }

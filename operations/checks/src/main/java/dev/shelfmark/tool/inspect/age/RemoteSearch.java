@@ -19,10 +19,8 @@ import dev.shelfmark.tool.storage.reader.RemoteStorage;
 import dev.shelfmark.tool.storage.reader.SegmentFault;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.cli.Workers;
-import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.kafka.DatedOffset;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -57,7 +55,6 @@ final class RemoteSearch {
     private record Candidate(SegmentRecord row, BucketContents.@Nullable Entry listed) {}
 
     private final ListedPartition partition;
-    private final long cutOffMs;
     private final CatalogueListing listing;
     private final Evidence evidence;
     private final ToolContext context;
@@ -67,14 +64,8 @@ final class RemoteSearch {
     private volatile boolean hasFailed;
 
     /** Reads the partition's rows. Ask for its local log first, so that no segment can move unseen from there to the bucket. */
-    RemoteSearch(
-            ListedPartition partition,
-            Instant cutOff,
-            CatalogueListing listing,
-            Evidence evidence,
-            ToolContext context) {
+    RemoteSearch(ListedPartition partition, CatalogueListing listing, Evidence evidence, ToolContext context) {
         this.partition = partition;
-        this.cutOffMs = cutOff.toEpochMilli();
         this.listing = listing;
         this.evidence = evidence;
         this.context = context;
@@ -82,7 +73,7 @@ final class RemoteSearch {
         rows.replaceAll((id, row) -> DeletionMark.applyTo(row, summary));
     }
 
-    /** Looks for a finished segment in which even the newest record is too old. */
+    /** Looks for a finished segment that is too old as a whole. */
     void judgeByRows() {
         finishedRows().forEach(this::judgeByTimestamp);
     }
@@ -95,10 +86,7 @@ final class RemoteSearch {
     }
 
     private void judgeByTimestamp(SegmentRecord row) {
-        if (row.maxTimestampMs() >= 0 && row.maxTimestampMs() < cutOffMs) {
-            evidence.prove("even the newest record " + placeOf(row) + " is from "
-                    + Formats.time(Instant.ofEpochMilli(row.maxTimestampMs())));
-        }
+        evidence.judge(row, () -> placeOf(row));
     }
 
     /**
@@ -159,9 +147,9 @@ final class RemoteSearch {
     private Optional<SegmentRecord> rowOf(StoredSegment left, BucketContents objects) {
         try {
             SegmentRecord described = KafkaMapping.record(objects.describe(left));
-            SegmentRecord row = rows.getOrDefault(described.segmentId(), described);
-            judgeByTimestamp(row);
-            return Optional.of(row);
+            // The objects tell the time of the upload, whereas the row has that of the deletion.
+            judgeByTimestamp(described);
+            return Optional.of(rows.getOrDefault(described.segmentId(), described));
         } catch (UnreadableSegmentException e) {
             evidence.doubt("the bucket still has " + left.objects().get(0).key() + ", whose segment cannot be read: "
                     + e.getMessage() + "; run 'shelfmark check'");
@@ -190,8 +178,7 @@ final class RemoteSearch {
         try (CloseableIterator<Record> records = batch.streamingIterator(BufferSupplier.NO_CACHING)) {
             while (records.hasNext()) {
                 Record record = records.next();
-                if (record.timestamp() < cutOffMs) {
-                    evidence.prove(new DatedOffset(record.offset(), record.timestamp()), placeOf(row));
+                if (evidence.judge(new DatedOffset(record.offset(), record.timestamp()), () -> placeOf(row))) {
                     return;
                 }
             }

@@ -37,6 +37,7 @@ final class OldRecordsTest {
     private static final String ASK = "topics --any-older-than 1970-01-01T00:16:40Z --output json --bootstrap-server ";
     private static final long OLD = 999_999;
     private static final long NEW = 1_000_000;
+    private static final long MICROSECONDS = Shell.NOW.toEpochMilli() * 1_000;
 
     private final TieredPartition orders;
     private final MemoryBrokers brokers;
@@ -120,6 +121,37 @@ final class OldRecordsTest {
 
         assertAnswer(orders.run(ASK + "none"), "yes", "even the newest record");
         assertThat(orders.plugin.fetches).isEmpty();
+    }
+
+    @Test
+    void aSegmentThatWasUploadedBeforeTheTimeIsOldWhateverItsTimestampsSay() throws IOException {
+        orders.write(new SimpleRecord(MICROSECONDS, null, new byte[1]));
+        store("orders", orders.rows.key().topicId(), orders.upload(row -> row.eventTimestampMs(OLD)));
+        log(0, 1);
+
+        assertAnswer(orders.run(ASK + "none"), "yes", "were uploaded by 1970-01-01 00:16:39");
+        assertAnswer("yes", "were uploaded by");
+    }
+
+    @Test
+    void aTimestampInTheFutureRulesOutNo() throws IOException {
+        upload(NEW, Shell.NOW.plusSeconds(30).toEpochMilli());
+        log(0, 2);
+        assertAnswer("no", "every stored record is newer");
+
+        brokers.localRecords.put(id.topicPartition(), new DatedOffset(17, MICROSECONDS));
+        assertAnswer("unknown", "offset 17 on the leader's disk is dated");
+
+        brokers.localRecords.put(id.topicPartition(), new DatedOffset(18, OLD));
+        assertAnswer("yes", "offset 18 on the leader's disk");
+
+        brokers.localRecords.clear();
+        upload(NEW, MICROSECONDS, MICROSECONDS);
+        log(0, 5);
+        assertAnswer("unknown", "the record at offset 3 in segment");
+
+        upload(MICROSECONDS, OLD);
+        assertAnswer("yes", "the record at offset 6 in segment");
     }
 
     @Test

@@ -148,12 +148,12 @@ public interface Brokers extends Leaders, AutoCloseable {
     long firstOffsetSince(TopicPartition partition, long timestampMs);
 
     /**
-     * Reads the records on a leader's disk, including aborted ones, and returns the first whose timestamp is before this time or
-     * missing. Needs Read on the topic.
+     * Reads the records on a leader's disk, including aborted ones, until one of them is what the caller looks
+     * for. Needs Read on the topic.
      *
      * @param step runs before each fetch, and may throw to stop
      */
-    Optional<DatedOffset> firstRecordBefore(PartitionLog log, long timestampMs, Runnable step);
+    void scanUntil(PartitionLog log, Predicate<DatedOffset> isFound, Runnable step);
 
     /**
      * Asks a partition's leader to read the first tiered record since a time. The read occupies one of the threads

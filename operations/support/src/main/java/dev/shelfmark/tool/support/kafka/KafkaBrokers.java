@@ -180,8 +180,8 @@ public final class KafkaBrokers implements Brokers {
     }
 
     @Override
-    public Optional<DatedOffset> firstRecordBefore(PartitionLog log, long timestampMs, Runnable step) {
-        return new LogScan(connection, STALL).firstBefore(log, timestampMs, step);
+    public void scanUntil(PartitionLog log, Predicate<DatedOffset> isFound, Runnable step) {
+        new LogScan(connection, STALL).until(log, isFound, step);
     }
 
     @Override

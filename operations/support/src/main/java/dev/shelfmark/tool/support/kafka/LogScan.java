@@ -4,7 +4,7 @@ import dev.shelfmark.tool.support.failure.CommandException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
@@ -26,8 +26,8 @@ final class LogScan {
         this.stall = stall;
     }
 
-    /** See {@link Brokers#firstRecordBefore}. */
-    Optional<DatedOffset> firstBefore(PartitionLog log, long timestampMs, Runnable step) {
+    /** See {@link Brokers#scanUntil}. */
+    void until(PartitionLog log, Predicate<DatedOffset> isFound, Runnable step) {
         TopicPartition partition = log.partition();
         long position = Math.max(log.start(), log.localStart());
         try (KafkaConsumer<byte[], byte[]> consumer = connection.consumer(SETTINGS)) {
@@ -37,8 +37,8 @@ final class LogScan {
             while (position < log.end()) {
                 step.run();
                 for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
-                    if (record.timestamp() < timestampMs) {
-                        return Optional.of(new DatedOffset(record.offset(), record.timestamp()));
+                    if (isFound.test(new DatedOffset(record.offset(), record.timestamp()))) {
+                        return;
                     }
                 }
                 long reached = consumer.position(partition);
@@ -52,7 +52,6 @@ final class LogScan {
                             null);
                 }
             }
-            return Optional.empty();
         } catch (KafkaException e) {
             throw BrokerErrors.translate(connection, "read " + partition, e);
         }

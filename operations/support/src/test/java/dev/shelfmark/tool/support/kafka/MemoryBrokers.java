@@ -552,13 +552,15 @@ public final class MemoryBrokers implements Brokers {
     public final ListMultimap<TopicPartition, DatedOffset> localRecords = ArrayListMultimap.create();
 
     @Override
-    public Optional<DatedOffset> firstRecordBefore(PartitionLog log, long timestampMs, Runnable step) {
+    public void scanUntil(PartitionLog log, Predicate<DatedOffset> isFound, Runnable step) {
         if (denied.contains(AclOperation.READ)) {
             throw CommandException.kafka("this login may not read " + log.partition(), null);
         }
-        return localRecords.get(log.partition()).stream()
-                .filter(record -> record.timestampMs() < timestampMs)
-                .findFirst();
+        for (DatedOffset record : localRecords.get(log.partition())) {
+            if (isFound.test(record)) {
+                return;
+            }
+        }
     }
 
     @Override
