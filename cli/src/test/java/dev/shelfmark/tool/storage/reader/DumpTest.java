@@ -239,6 +239,39 @@ final class DumpTest {
     }
 
     @Test
+    void namesTheRecordWhoseTimestampHasEndedTheOutput() throws IOException {
+        for (int second : List.of(1, 3_000, 20, 21, 40)) {
+            orders.write(new SimpleRecord(second * 1_000L, null, new byte[1]));
+        }
+        orders.upload();
+        String times = "--since 1970-01-01T00:00:10Z --until 1970-01-01T00:00:30Z";
+
+        Shell.Result result = dump(times).exits(0);
+
+        assertThat(offsets(result)).isEmpty();
+        assertThat(result.err())
+                .contains("orders-0 ends before offset 1, which is dated 1970-01-01 00:50:00", "--from-offset 2");
+        assertThat(offsets(dump(times + " --from-offset 2").exits(0))).containsExactly(2, 3);
+    }
+
+    @Test
+    void notesWhereTheSelectionGoesBeyondTheTieredRecords() throws IOException {
+        orders.write(2).upload();
+        leaderReports(0, 4);
+
+        Shell.Result result = dump(BROKERS + " --from-offset 2 --to-offset 4").exits(0);
+
+        assertThat(offsets(result)).containsExactly(2, 3);
+        assertThat(result.notes()).singleElement().asString().contains("orders-0 from offset 4", "not tiered");
+        assertThat(dump(BROKERS + " --from-offset 9").exits(0).err()).contains("from offset 9");
+        assertThat(dump("--until 1970-01-02T00:00:00Z").exits(0).err()).contains("from offset 4");
+        assertThat(dump(BROKERS + " --partition 0 --to-offset 3").exits(0).notes())
+                .isEmpty();
+        assertThat(dump(BROKERS + " --partition 0 --to-offset 2").exits(0).notes())
+                .isEmpty();
+    }
+
+    @Test
     void reportsAPartitionThatHasLostAllOfItsSegments() throws IOException {
         orders.write(1).upload();
         leaderReports(0, 2);

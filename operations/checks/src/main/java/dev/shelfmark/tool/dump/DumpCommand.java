@@ -15,6 +15,7 @@ import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.listing.CatalogueReader;
 import dev.shelfmark.tool.support.listing.InspectCommand;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.IsolationLevel;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,8 @@ import picocli.CommandLine.Option;
             "      --topic orders --partition 7 --from-offset 84213 --to-offset 84300"
         })
 public final class DumpCommand extends InspectCommand {
+
+    private static final int NAMED_PARTITIONS = 10;
 
     @Option(names = "--from-offset", paramLabel = "N", description = "Start at this offset.")
     private long fromOffset;
@@ -93,8 +96,10 @@ public final class DumpCommand extends InspectCommand {
                     + ", so name that cluster's brokers with --bootstrap-server, or give --bootstrap-server none");
         }
         RecordPrinter printer = new RecordPrinter(out(), encoding);
+        List<String> untiered = new ArrayList<>();
         try (RemoteStorage storage = plugin.open()) {
-            TopicDump dump = new TopicDump(catalogue.listing(), storage, selection, printer, context(), this::warn);
+            TopicDump dump = new TopicDump(
+                    catalogue.listing(), storage, selection, printer, context(), this::warn, this::note, untiered::add);
             if (brokers == null) {
                 err().note(
                                 "without the brokers, the output may include records that were removed with delete-records, or lost in an unclean election");
@@ -105,7 +110,17 @@ public final class DumpCommand extends InspectCommand {
         } finally {
             out().flush();
         }
+        boolean hasRange = fromOffset > 0 || toOffset < Long.MAX_VALUE || fromTime != null || toTime != null;
+        if (hasRange && !untiered.isEmpty()) {
+            note("any records of " + Formats.some(untiered, NAMED_PARTITIONS)
+                    + " are not tiered yet, so read them from the brokers with a consumer");
+        }
         err().println("printed " + Formats.count(printer.printed(), "record"));
+    }
+
+    private void note(String text) {
+        out().flush();
+        err().note(text);
     }
 
     private void warn(String difference) {

@@ -16,10 +16,12 @@ import dev.shelfmark.tool.storage.reader.TieredLogReader;
 import dev.shelfmark.tool.storage.reader.TopicRows;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.TolerantLeaders;
 import dev.shelfmark.tool.support.kafka.TopicStatus;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +39,8 @@ import org.apache.kafka.common.record.internal.Record;
  * Prints the selected tiered records of one topic, partition by partition.
  *
  * @param differences receives each reason why the output may differ from what a consumer gets
+ * @param notes receives the record whose timestamp has ended a partition's output
+ * @param untiered receives each partition whose selection goes beyond its tiered records, with the offset where they end
  */
 record TopicDump(
         CatalogueListing listing,
@@ -44,7 +48,9 @@ record TopicDump(
         RecordSelection selection,
         RecordPrinter printer,
         ToolContext context,
-        Consumer<String> differences) {
+        Consumer<String> differences,
+        Consumer<String> notes,
+        Consumer<String> untiered) {
     private static final String WITHOUT_BROKERS =
             ". With a catalogue, --bootstrap-server none prints all tiered records, including any that were removed with delete-records";
 
@@ -131,6 +137,15 @@ record TopicDump(
             for (OffsetRange offsets : Iterables.concat(reader.gaps(), gapsAtEnds.apply(reader))) {
                 differences.accept("no segment holds offsets " + offsets + " of " + name + "; run 'shelfmark check'");
             }
+            noteEnd(name, reader);
         }
+    }
+
+    private void noteEnd(String name, TieredLogReader reader) {
+        reader.tooRecent()
+                .ifPresent(record -> notes.accept("the output of " + name + " ends before offset " + record.offset()
+                        + ", which is dated " + Formats.time(Instant.ofEpochMilli(record.timestampMs()))
+                        + ". If older records may follow, go on with --from-offset " + (record.offset() + 1)));
+        reader.untiered().ifPresent(rest -> untiered.accept(name + " from offset " + rest.start()));
     }
 }

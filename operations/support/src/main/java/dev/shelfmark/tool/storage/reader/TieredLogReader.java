@@ -4,12 +4,14 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.NativeCodecs;
+import dev.shelfmark.tool.support.kafka.DatedOffset;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.record.internal.Record;
@@ -55,6 +57,8 @@ public final class TieredLogReader implements AutoCloseable {
     /** Whether the reader has ended because no slice was left, rather than at the end of the selection. */
     private boolean passedLastSlice;
 
+    private @Nullable DatedOffset tooRecent;
+
     /**
      * Prepares to read, without fetching anything yet.
      *
@@ -89,8 +93,12 @@ public final class TieredLogReader implements AutoCloseable {
                 if (record.offset() < nextOffset || record.timestamp() < sinceMs) {
                     continue;
                 }
-                ended = record.offset() >= selection.offsets().end() || record.timestamp() >= selection.untilMs();
-                if (!ended && offsets().contains(record.offset())) {
+                if (record.offset() >= selection.offsets().end()) {
+                    ended = true;
+                } else if (record.timestamp() >= selection.untilMs()) {
+                    ended = true;
+                    tooRecent = new DatedOffset(record.offset(), record.timestamp());
+                } else if (offsets().contains(record.offset())) {
                     nextOffset = record.offset() + 1;
                     sinceMs = Long.MIN_VALUE;
                     return record;
@@ -104,6 +112,20 @@ public final class TieredLogReader implements AutoCloseable {
                     SegmentFault.Kind.DAMAGED_RECORDS, "a batch cannot be decoded: " + e.getMessage(), e);
             throw NativeCodecs.notLoaded(e).orElseGet(() -> damage.toFailure(segment()));
         }
+    }
+
+    /** Returns the record whose timestamp has ended the selection, if any. Older records may follow it. */
+    public Optional<DatedOffset> tooRecent() {
+        return Optional.ofNullable(tooRecent);
+    }
+
+    /** Returns the selected offsets after the last segment, unless the selection has ended before. Call this after the last record. */
+    public Optional<OffsetRange> untiered() {
+        long tieredEnd =
+                slices.isEmpty() ? 0 : slices.get(slices.size() - 1).offsets().end();
+        return new OffsetRange(tieredEnd, Long.MAX_VALUE)
+                .intersection(selection.offsets())
+                .filter(rest -> passedLastSlice);
     }
 
     /** Returns the gaps found so far, that is, the selected offsets that lie between two segments. */
