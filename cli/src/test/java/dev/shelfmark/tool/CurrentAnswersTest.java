@@ -90,7 +90,7 @@ final class CurrentAnswersTest {
         assertThat(run("dump --topic orders").exits(exit).out().lines()).hasSize(2 * segments);
         assertThat(run("explain orders --output json").exits(exit).out()).contains(" in " + segments + " segment");
         assertThat(report("", exit)).contains("Cluster " + Shell.CLUSTER).doesNotContain(OTHER);
-        assertThat(run("check").err()).contains("1 partition, 2 segments");
+        assertThat(run("check").err()).contains("1 partition, " + segments + " segment");
         assertThat(run("state --output json").exits(0).values("cluster")).containsExactly(Shell.CLUSTER);
         assertThat(run("topics --any-older-than 90d --output json").exits(7).values("cluster"))
                 .containsExactly(Shell.CLUSTER);
@@ -144,7 +144,7 @@ final class CurrentAnswersTest {
                 .containsExactly(OTHER, Shell.CLUSTER);
         assertThat(run("state --cluster all --output json").exits(0).values("cluster"))
                 .containsExactlyInAnyOrder(OTHER, Shell.CLUSTER);
-        assertThat(run("check --cluster all").err()).contains("2 partitions, 5 segments", OTHER + ": did not compare");
+        assertThat(run("check --cluster all").err()).contains("2 partitions, 4 segments", OTHER + ": did not compare");
         assertThat(run("check --cluster " + OTHER).err()).contains("1 partition, 3 segments");
         assertThat(run("explain orders --cluster " + OTHER).exits(0).out()).contains("in 3 segments");
         for (String cluster : List.of("all", OTHER)) {

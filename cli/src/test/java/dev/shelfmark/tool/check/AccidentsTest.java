@@ -185,18 +185,49 @@ final class AccidentsTest extends TieredCluster {
         assertThat(kinds()).containsExactly("STALLED_DELETION");
     }
 
+    private void failUpload(long secondsAgo) {
+        report(segment(100, 199), secondsAgo, COPY_SEGMENT_STARTED, DELETE_SEGMENT_STARTED, DELETE_SEGMENT_FINISHED);
+    }
+
+    @Test
+    void uploadsThatKeepFailingAreReportedAtOnceAndCountAsNoSegments() throws IOException {
+        logStartsAt(0);
+        tier(0);
+        List.of(90L, 60L, 30L).forEach(this::failUpload);
+        report(segment(100, 199), 0, COPY_SEGMENT_STARTED);
+
+        assertThat(agreedKinds()).containsExactly("STALLED_UPLOAD");
+        for (Result checked : List.of(
+                shell.run("check" + BROKERS),
+                shell.runConfigured("check" + BROKERS),
+                shell.runConfigured("check --quick" + BROKERS))) {
+            assertThat(checked.exits(1).terminal())
+                    .containsIgnoringWhitespaces("has failed at least 3 times", "1 partition, 1 segment");
+        }
+
+        report(segment(100, 199), 0, COPY_SEGMENT_STARTED, COPY_SEGMENT_FINISHED);
+        assertThat(agreedKinds()).isEmpty();
+    }
+
+    @Test
+    void aRetryAndWhatFormerLeadersHaveLeftAreNoFinding() throws IOException {
+        logStartsAt(0);
+        tier(0);
+        report(segment(100, 199).toBuilder().brokerId(1).build(), 120, COPY_SEGMENT_STARTED);
+        report(segment(100, 199).toBuilder().brokerId(2).build(), 90, COPY_SEGMENT_STARTED);
+        failUpload(60);
+        failUpload(30);
+        assertThat(agreedKinds()).isEmpty();
+
+        report(segment(100, 199), 0, COPY_SEGMENT_STARTED);
+        assertThat(agreedKinds()).isEmpty();
+    }
+
     @Test
     void assessBeginsWithAStalledUpload() throws IOException {
         logStartsAt(0);
         tier(0);
-        for (long secondsAgo : List.of(2_940L, 60L, 30L)) {
-            report(
-                    segment(100, 199),
-                    secondsAgo,
-                    COPY_SEGMENT_STARTED,
-                    DELETE_SEGMENT_STARTED,
-                    DELETE_SEGMENT_FINISHED);
-        }
+        List.of(2_940L, 60L, 30L).forEach(this::failUpload);
 
         assertThat(agreedKinds()).containsExactly("STALLED_UPLOAD");
         assertThat(shell.run("assess" + BROKERS).out())

@@ -3,6 +3,7 @@ package dev.shelfmark.tool.monitor;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.store.SegmentState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -84,6 +85,28 @@ final class OutcomesTest extends WatchedTopic {
         other.produce(5);
         rounds(4);
         assertThat(findings()).containsExactlyInAnyOrder("STALLED_UPLOAD orders", "STALLED_UPLOAD payments");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void uploadsThatFailAreAFindingOfACheckAtOnceButPageOnlyIfThatLasts(Manager manager) {
+        partition.tier(1);
+        partition.produce(2);
+        Runnable fail = () -> partition.report(
+                segment(100, 199).toBuilder().brokerId(3).build(),
+                SegmentState.COPY_SEGMENT_STARTED,
+                SegmentState.DELETE_SEGMENT_STARTED,
+                SegmentState.DELETE_SEGMENT_FINISHED);
+        IntStream.range(0, 3).forEach(attempt -> fail.run());
+        watch(manager, "");
+
+        assertThat(kindsOf(manager, "check")).containsExactly("STALLED_UPLOAD");
+        assertThat(findings()).isEmpty();
+
+        rounds(1);
+        fail.run();
+        rounds(1);
+        assertThat(findings()).containsExactly("STALLED_UPLOAD orders");
     }
 
     @Test

@@ -240,7 +240,7 @@ final class AuditAtScaleTest {
             assertThat(new Checkers(filter, null, options, context(), noProgress())
                             .ofCatalogue("c", store.listing(), store.administration())
                             .check(findings -> assertThat(findings).isEmpty()))
-                    .isEqualTo(new CheckSummary(partitions, partitions, Set.of()));
+                    .isEqualTo(new CheckSummary(partitions, partitions, partitions, Set.of()));
         });
     }
 

@@ -39,7 +39,7 @@ import java.util.stream.Collectors;
  */
 final class FullChecks implements Job {
 
-    private static final long MILLIS_OF_REST_PER_SEGMENT = 20;
+    private static final long MILLIS_OF_REST_PER_ROW = 20;
     private static final int REST_PER_WORK = 10;
     private static final int RUNS_PER_ROUND = 10;
 
@@ -148,11 +148,11 @@ final class FullChecks implements Job {
     }
 
     private void checkEverything(Instant began) {
-        long segments = 0;
+        long rows = 0;
         try {
             connections.shrinkCopy();
             Run run = run(connections.selected(), true);
-            segments = run.summary().segments();
+            rows = run.summary().rows();
             trustsBucket = run.sawBucket();
             missedPartitions = run.summary().omitted(Unexamined.PARTITIONS);
             Set<String> ids = new HashSet<>(open.keySet());
@@ -166,7 +166,7 @@ final class FullChecks implements Job {
         Instant ended = connections.now();
         recheckedAt.clear();
         nextRecheckAt = ended.plus(rounds.interval());
-        earliestFullAt = Comparators.max(nextRecheckAt, ended.plus(rest(segments, began)));
+        earliestFullAt = Comparators.max(nextRecheckAt, ended.plus(rest(rows, began)));
         nextFullAt = Comparators.max(nextRecheckAt, began.plus(interval));
         if (!health.succeeded() || open.containsKey(CLUSTER)) {
             bringFullCheckForward();
@@ -189,13 +189,13 @@ final class FullChecks implements Job {
     }
 
     /**
-     * How long to rest after a run. On average we read at most 50 segments a second, work a tenth of the time, and make
+     * How long to rest after a run. On average we read at most 50 rows a second, work a tenth of the time, and make
      * ten runs for each round.
      */
-    private Duration rest(long segments, Instant began) {
+    private Duration rest(long rows, Instant began) {
         return Collections.max(List.of(
                 rounds.interval().dividedBy(RUNS_PER_ROUND),
-                Duration.ofMillis(segments * MILLIS_OF_REST_PER_SEGMENT),
+                Duration.ofMillis(rows * MILLIS_OF_REST_PER_ROW),
                 Duration.between(began, connections.now()).multipliedBy(REST_PER_WORK)));
     }
 
@@ -210,17 +210,17 @@ final class FullChecks implements Job {
         }
         String id = next.get();
         recheckedAt.put(id, began);
-        long segments = 0;
+        long rows = 0;
         try {
             PartitionFilter filter =
                     new PartitionFilter(connections.selected().cluster(), id, Objects.requireNonNull(wanted.get(id)));
             Run run = run(filter, trustsBucket && open.containsKey(id));
-            segments = run.summary().segments();
+            rows = run.summary().rows();
             update(id, run);
         } catch (RuntimeException e) {
             log.failure("the recheck of the topic with id " + id, e);
         }
-        nextRecheckAt = connections.now().plus(rest(segments, began));
+        nextRecheckAt = connections.now().plus(rest(rows, began));
         return true;
     }
 
@@ -286,7 +286,7 @@ final class FullChecks implements Job {
         Set<CheckSummary.Omission> ofBucket = summary.omissions().stream()
                 .filter(omission -> omission.what() == Unexamined.OBJECTS || omission.what() == Unexamined.SIZES)
                 .collect(Collectors.toSet());
-        new CheckSummary(0, 0, ofBucket)
+        new CheckSummary(0, 0, 0, ofBucket)
                 .omissionsAsFindings(checker.clusterId())
                 .forEach(add);
         return new Run(summary, found, sawBucket);

@@ -322,7 +322,7 @@ final class PartitionRepair implements Repair {
         RepairPlan.Builder plan = new RepairPlan.Builder(permitted);
         plan.add(partition.findings());
         plan.addNotApplied(notApplied);
-        return plan.build(new CheckSummary(1, 0, partition.omissions())).reasonToStayPaused(checker);
+        return plan.build(new CheckSummary(1, 0, 0, partition.omissions())).reasonToStayPaused(checker);
     }
 
     private Optional<PartitionSummary> readSummary(PartitionKey key) {

@@ -80,7 +80,7 @@ final class CheckCommandTest {
         healthy();
         Result result = shell.runConfigured("check").exits(0);
         assertThat(result.out()).isEmpty();
-        assertThat(result.err()).contains("no findings: 2 partitions, 14 segments");
+        assertThat(result.err()).contains("no findings: 2 partitions, 8 segments");
     }
 
     @Test

@@ -118,7 +118,7 @@ final class QuickCheckTest {
             orders.put(segment(DELETE_SEGMENT_FINISHED, 10_000, Duration.ofMinutes(minutes)));
         }
 
-        assertThat(bothFind(FindingCause.STALLED_UPLOAD).err()).contains("59 segments");
+        assertThat(bothFind(FindingCause.STALLED_UPLOAD).err()).contains("29 segments");
     }
 
     @Test
@@ -139,7 +139,7 @@ final class QuickCheckTest {
         Result quick = check("--quick").exits(1);
 
         assertThat(quick.out()).isEqualTo(check().exits(1).out());
-        assertThat(quick.err()).contains("59 segments");
+        assertThat(quick.err()).contains("58 segments");
     }
 
     @Test

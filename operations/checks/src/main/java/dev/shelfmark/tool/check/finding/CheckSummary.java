@@ -7,9 +7,10 @@ import java.util.Set;
  * How much of a cluster a run examined, and what it had to leave out.
  *
  * @param partitions the number of examined partitions that have a summary or objects
- * @param segments the number of segment rows read; for a copy of the metadata topic, only the live ones
+ * @param segments the number of examined segments whose upload has finished, and whose deletion has not
+ * @param rows the number of rows read, in any state
  */
-public record CheckSummary(long partitions, long segments, Set<Omission> omissions) {
+public record CheckSummary(long partitions, long segments, long rows, Set<Omission> omissions) {
 
     /** The kinds of things that a run may be unable to examine. */
     public enum Unexamined {

@@ -33,6 +33,7 @@ public final class UploadCheck {
     private final KnownCauses causes;
     private final Duration limit;
     private final Instant now;
+    private final boolean isSingleRun;
     private final List<Late> late = new ArrayList<>();
 
     /** A leader has few copy threads, so its other partitions may have to wait while it works a backlog off. */
@@ -41,17 +42,20 @@ public final class UploadCheck {
     private final List<String> waitingForUnknownTime = new ArrayList<>();
     private boolean lackedSizes;
 
-    public UploadCheck(@Nullable Brokers brokers, KnownCauses causes, CheckOptions options, Instant now) {
+    public UploadCheck(
+            @Nullable Brokers brokers, KnownCauses causes, CheckOptions options, Instant now, boolean isSingleRun) {
         this.brokers = brokers;
         this.causes = causes;
         this.limit = options.stalledAfter;
         this.now = now;
+        this.isSingleRun = isSingleRun;
     }
 
     /** Adds a finding if the rows of unfinished uploads prove a stall, and returns whether they do. */
     public boolean addStalledAttempts(PartitionSnapshot snapshot, UploadProgress uploads, List<Finding> findings) {
         UploadProgress.Stall stall = uploads.stall(now, limit).orElse(null);
-        if (stall == null) {
+        // The monitor's findings page somebody, so it first gives a short outage of the bucket time to end.
+        if (stall == null || (!isSingleRun && stall.since().isAfter(now.minus(limit)))) {
             return false;
         }
         Set<String> attempts = snapshot.rows().in(COPY_SEGMENT_STARTED).stream()

@@ -96,6 +96,7 @@ public final class CheckRun {
     private boolean asksForEpochEnds = true;
     private long partitions;
     private long segments;
+    private long rows;
 
     /**
      * @param outcomes null to look at neither outcomes nor abandoned epochs, for example because a repair cannot fix them
@@ -137,7 +138,7 @@ public final class CheckRun {
         recordHiddenTopics();
         reader.whyListingIsIncomplete().ifPresent(reason -> omit(Unexamined.OBJECTS, reason));
         reader.whySizesWereNotCompared().ifPresent(reason -> omit(Unexamined.SIZES, reason));
-        return new CheckSummary(partitions, segments, omissions);
+        return new CheckSummary(partitions, segments, rows, omissions);
     }
 
     private void checkEpochs(Consumer<List<Finding>> found) {
@@ -203,9 +204,10 @@ public final class CheckRun {
             existingPartitions.put(
                     snapshot.partition().topicPartition(), snapshot.key().topicId());
         }
-        // A copy of the metadata topic keeps only a few of the deleted segments, so we count just its live segments.
-        segments +=
-                (sources.hasDatabase() ? snapshot.rows().all() : snapshot.rows().live()).size();
+        rows += snapshot.rows().all().size();
+        segments += snapshot.rows().live().stream()
+                .filter(row -> row.finished() || row.finishedVersion() != 0)
+                .count();
         List<Finding> findings = evaluation.findings();
         // These findings already cover a damaged summary, so unreadableSummaries() must not report it a second time.
         if (!snapshot.rows().unreadable().isEmpty() || findings.stream().anyMatch(Finding::needsRecovery)) {

@@ -295,7 +295,8 @@ public final class ConsistencyChecker {
                     .toList());
             String reason = "the segments were not examined, because " + whyOutdated.get()
                     + ". Check this cluster alone, with its brokers (--bootstrap-server) and a login that may read that topic. If the catalogue was lost, follow docs/guides/recovery.md";
-            return new CheckSummary(0, 0, Set.of(new CheckSummary.Omission(CheckSummary.Unexamined.COVERAGE, reason)));
+            return new CheckSummary(
+                    0, 0, 0, Set.of(new CheckSummary.Omission(CheckSummary.Unexamined.COVERAGE, reason)));
         }
         found.accept(ofCluster);
         found.accept(ofBucket);

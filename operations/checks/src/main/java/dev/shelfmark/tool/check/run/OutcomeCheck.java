@@ -66,7 +66,7 @@ final class OutcomeCheck {
         // A time before the rows are read. With a later time, a slow check would mistake its own delay for a stall.
         Instant now = checker.now();
         KnownCauses causes = new KnownCauses(topics.status(), brokers);
-        this.uploads = new UploadCheck(brokers, causes, options, now);
+        this.uploads = new UploadCheck(brokers, causes, options, now, observations.isSingleRun());
         this.retention = new RetentionCheck(sources, causes, options, now);
         this.logStarts = new LogStartCheck(leaders, observations.isSingleRun());
         this.lateEpochs = new LateEpochCheck(leaders, observations.isSingleRun());

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li><b>An upload has begun</b>, so it has left a row with the broker's time. If the first such attempt is too old,
  *       uploads are {@linkplain #stall stalled}. They are <em>failing</em> if there were recent further attempts, and
- *       <em>hanging</em> if the last attempt is also old and its broker still leads the partition.
+ *       <em>hanging</em> if the last attempt is also old and its broker still leads the partition. Several failures
+ *       on one broker prove that uploads are failing, however recent the first one is.
  *   <li><b>No upload has begun.</b> That is normal while all untiered records are in the active segment, and a client
  *       cannot see where that segment starts. Sizes and timestamps may prove that a segment is {@linkplain
  *       #lastDueOffset closed}, but not since when, because a mirror can write hour-old records within a second. So
@@ -38,6 +39,9 @@ public final class UploadProgress {
 
     /** How long an upload may take. This is enough for a segment of 1 GiB at 1.7 MiB per second. */
     public static final Duration DEFAULT_STALLED_AFTER = Duration.ofMinutes(10);
+
+    /** One more than a failure and its retry. Kafka tries again every 30 seconds by default. */
+    private static final int FAILURES_OF_A_STALL = 3;
 
     /** How uploads are stalled. */
     public enum Cause {
@@ -181,16 +185,29 @@ public final class UploadProgress {
         return !uploadedSince && !overtakenByLaterEpoch;
     }
 
-    /** Returns how the uploads are stalled, if an attempt shows that they have been for longer than {@code stalledAfter}. */
+    /** Returns how the uploads are stalled, if the attempts keep failing, or began more than {@code stalledAfter} ago. */
     public Optional<Stall> stall(Instant now, Duration stalledAfter) {
-        long dueMs = now.minus(stalledAfter).toEpochMilli();
-        SegmentRecord lastAttempt = lastAttempt();
-        if (lastAttempt == null
-                || lastUploadMs > dueMs
-                || (log != null && !log.topic().uploadsEnabled())) {
+        SegmentRecord last = lastAttempt();
+        if (last == null || (log != null && !log.topic().uploadsEnabled())) {
             return Optional.empty();
         }
-        return stallOfAttempts(lastAttempt, dueMs);
+        long dueMs = now.minus(stalledAfter).toEpochMilli();
+        long firstMs = attempts.stream()
+                .mapToLong(SegmentRecord::eventTimestampMs)
+                .min()
+                .orElseThrow();
+        boolean isOverdue = firstMs <= dueMs && lastUploadMs <= dueMs;
+        return isOverdue || keepsFailing(last)
+                ? stallOfAttempts(last, Instant.ofEpochMilli(firstMs), dueMs)
+                : Optional.empty();
+    }
+
+    /** Counts only the last broker's attempts, because each change of the leader can leave one behind. */
+    private boolean keepsFailing(SegmentRecord last) {
+        long begun = attempts.stream()
+                .filter(row -> row.brokerId() == last.brokerId())
+                .count();
+        return begun - (last.state() == SegmentState.COPY_SEGMENT_STARTED ? 1 : 0) >= FAILURES_OF_A_STALL;
     }
 
     /** Describes a stall that the caller has observed since the given time, and that no upload attempt explains. */
@@ -277,15 +294,7 @@ public final class UploadProgress {
     }
 
     /** Handles the situation in which uploads have begun. Anything that happened before {@code dueMs} is overdue. */
-    private Optional<Stall> stallOfAttempts(SegmentRecord last, long dueMs) {
-        long firstAttemptMs = attempts.stream()
-                .mapToLong(SegmentRecord::eventTimestampMs)
-                .min()
-                .orElseThrow();
-        if (firstAttemptMs > dueMs) {
-            return Optional.empty();
-        }
-        Instant since = Instant.ofEpochMilli(firstAttemptMs);
+    private Optional<Stall> stallOfAttempts(SegmentRecord last, Instant since, long dueMs) {
         int broker = last.brokerId();
         String upload = "the upload of offsets " + last.startOffset() + " to " + last.endOffset();
         boolean running = last.state() == SegmentState.COPY_SEGMENT_STARTED;
