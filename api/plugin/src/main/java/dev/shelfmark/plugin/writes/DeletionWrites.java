@@ -120,8 +120,10 @@ public final class DeletionWrites {
         topics.log(
                 partition.topicId(),
                 omitted -> LOG.warn(
-                        "Topic {} ({}): its deletion could not be recorded. Kafka does not try again, so the topic's segments remain in the remote storage. Once the database is available, run 'shelfmark repair' and 'shelfmark clean' to delete them. This is logged once per topic: {}",
+                        "Topic {} ({}): its deletion could not be recorded. Kafka does not try again, so the topic's segments remain in the remote storage. To delete them once the database is available and they are six hours old (--age), run 'shelfmark repair --retire {}' and then 'shelfmark clean --plan FILE', each first without and then with --yes. This is logged once per topic: {}",
                         partition.topic(),
+                        partition.topicId(),
+                        // By now, the name may belong to a new topic.
                         partition.topicId(),
                         failure.getMessage()));
     }

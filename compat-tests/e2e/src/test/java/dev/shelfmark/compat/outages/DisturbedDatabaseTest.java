@@ -4,22 +4,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.compat.broker.Broker;
 import dev.shelfmark.compat.broker.Ledger;
+import dev.shelfmark.compat.broker.ShelfmarkCommand;
 import dev.shelfmark.compat.broker.TestCluster;
 import dev.shelfmark.compat.broker.TieredTopic;
 import dev.shelfmark.compat.broker.TopicSpec;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.FaultProxy;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Two real brokers whose database connections are cut or hang. Instead of measuring time, the tests require progress
@@ -146,7 +150,7 @@ class DisturbedDatabaseTest {
     }
 
     @Test
-    void aTopicIsCreatedAfterADeletionWhileTheDatabaseIsSilent() {
+    void aDeletionWhileTheDatabaseIsSilentHoldsUpNoOtherTopicAndCanBeFinished(@TempDir Path directory) {
         TieredTopic topic = tiered("deleted-in-silence", 10);
         way.blackHole();
         try {
@@ -172,6 +176,28 @@ class DisturbedDatabaseTest {
         } finally {
             way.heal();
         }
+
+        assertThat(topic.remoteSegments(0)).isNotEmpty();
+        followTheWarning(directory);
+        assertThat(topic.remoteSegments(0)).isEmpty();
+    }
+
+    /** Runs each command in the brokers' warning as it stands, and then with --yes, but does not wait for --age. */
+    private void followTheWarning(Path directory) {
+        String warning = cluster.brokers().stream()
+                .flatMap(broker -> broker.logLines("its deletion could not be recorded").stream())
+                .findFirst()
+                .orElseThrow();
+        ShelfmarkCommand shelfmark =
+                ShelfmarkCommand.in(directory, catalogue.ownerSettings(), cluster.bootstrapServers());
+        String options = " --age 0s --bucket " + cluster.remoteTier().toAbsolutePath();
+        Pattern.compile("'shelfmark ([^']+)'").matcher(warning).results().forEach(advised -> {
+            String command =
+                    advised.group(1).replace("FILE", directory.resolve("plan").toString()) + options;
+            System.out.println(shelfmark.run(command.split(" ", -1)).output());
+            System.out.println(
+                    shelfmark.run((command + " --yes").split(" ", -1)).output());
+        });
     }
 
     /** Kafka removes a local segment once its upload counts. A failover would then lose the only record of it. */
