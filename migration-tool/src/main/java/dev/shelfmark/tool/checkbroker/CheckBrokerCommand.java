@@ -9,11 +9,15 @@ import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.console.EscapingWriter;
 import dev.shelfmark.tool.support.console.MessageWriter;
+import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.console.OutputOption;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -21,11 +25,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code shelfmark check-broker}: says whether a broker is ready to start with the plugin. */
+/** {@code shelfmark check-broker}: looks for obstacles before a broker starts with the plugin. */
 @Command(
         name = "check-broker",
         description = {
-            "Says whether a broker is ready to start with the plugin. Run it on the broker's machine as the user who"
+            "Looks for obstacles before a broker starts with the plugin. Run it on the broker's machine as the user who"
                     + " runs Kafka, with the variables of the broker's service. It changes nothing.",
             "The command reads the broker's file as Kafka does, and tests its settings, the plugin's class path, the"
                     + " login to the catalogue with its right to write, and whether the storage plugin can read a"
@@ -34,6 +38,8 @@ import picocli.CommandLine.Spec;
         },
         footer = {"", "Example:", "  sudo -u kafka shelfmark check-broker /etc/kafka/server.properties"})
 public final class CheckBrokerCommand implements Callable<Integer> {
+
+    private static final Pattern TLS_OPTION = Pattern.compile("(?<!\\S)-D(javax\\.net\\.ssl\\.\\w+)=(\\S*)");
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -66,19 +72,32 @@ public final class CheckBrokerCommand implements Callable<Integer> {
         }
         MessageWriter messages = new MessageWriter(spec.commandLine().getErr());
         BrokerFile file = BrokerFile.read(path).resolvingPlaceholders();
+        adoptTlsOptions(context.environment().getOrDefault("KAFKA_OPTS", ""), messages);
         List<Obstacle> found = new Readiness(file, brokers, context, messages).check();
+        messages.line("not checked: the broker's Java, which must be 17 or newer, and Kafka's other settings");
         String verdict = file.brokerId().map(id -> "broker " + id).orElse("the broker") + " " + verdict(found, file);
         return CheckResult.print(
                 found, verdict, output, new EscapingWriter(spec.commandLine().getOut()), messages);
+    }
+
+    /**
+     * Makes our connections use the broker's trust store and keys. Kafka's start script splits the variable at white space
+     * and keeps any quotes, and Java takes the last value of a property. The values include passwords.
+     */
+    private static void adoptTlsOptions(String kafkaOpts, Messages messages) {
+        Map<String, String> options = new TreeMap<>();
+        TLS_OPTION.matcher(kafkaOpts).results().forEach(option -> options.put(option.group(1), option.group(2)));
+        options.forEach(System::setProperty);
+        if (!options.isEmpty()) {
+            messages.line("taken from KAFKA_OPTS: " + String.join(", ", options.keySet()));
+        }
     }
 
     private static String verdict(List<Obstacle> found, BrokerFile file) {
         if (found.stream().anyMatch(Obstacle::blocks)) {
             return "is not ready";
         }
-        if (found.contains(BucketCheck.untested(file))) {
-            return "may start, but its access to the bucket is unknown";
-        }
-        return found.stream().anyMatch(each -> each.kind() == Obstacle.Kind.NOT_TRIED) ? "may start" : "is ready";
+        return "has passed these checks"
+                + (found.contains(BucketCheck.untested(file)) ? ", but its access to the bucket is unknown" : "");
     }
 }

@@ -9,6 +9,7 @@ import dev.shelfmark.tool.migrate.brokerfile.ClassPathCheck;
 import dev.shelfmark.tool.migrate.brokerfile.KafkasManagerCheck;
 import dev.shelfmark.tool.migrate.brokerfile.LoginCheck;
 import dev.shelfmark.tool.migrate.brokerfile.SettingsCheck;
+import dev.shelfmark.tool.migrate.brokerfile.TypeCheck;
 import dev.shelfmark.tool.migrate.run.StateChanges;
 import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
@@ -38,12 +39,14 @@ record Readiness(BrokerFile file, BrokerOptions brokers, ToolContext context, Me
                     .orElseThrow(() -> CommandException.usage("the cluster's id is unknown, because no log directory"
                             + " of " + file + " has a meta.properties. Format them, or add --bootstrap-server"));
             SettingsCheck.Result settings = SettingsCheck.check(file, context.providers(), clusterId);
-            List<Obstacle> found = new ArrayList<>(settings.obstacles());
+            List<Obstacle> found = new ArrayList<>(TypeCheck.check(file));
+            found.addAll(settings.obstacles());
             settings.config()
                     .flatMap(config -> Directories.unwritableState(file, config))
                     .ifPresent(found::add);
             if (found.isEmpty()) {
-                messages.line("checked: the settings, as the user " + context.user());
+                messages.line("checked: the plugin's settings, and the types of Kafka's settings for logs, as the user "
+                        + context.user());
             }
             settings.config().ifPresent(config -> {
                 classPath(config).ifPresent(found::add);

@@ -1,4 +1,4 @@
-/** {@code shelfmark check-broker}: tests, as Kafka's user on a broker's machine, whether that broker is ready. */
+/** {@code shelfmark check-broker}: tests a broker's set-up, as Kafka's user on that broker's machine. */
 @NullMarked
 package dev.shelfmark.tool.checkbroker;
 

@@ -25,6 +25,8 @@ import org.apache.kafka.common.config.provider.FileConfigProvider;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code BrokerFileCheckTest} has the wrong settings, and {@code WrongSetUpsTest} the logins to a real database. */
 final class CheckBrokerTest {
@@ -62,11 +64,15 @@ final class CheckBrokerTest {
 
         assertThat(check().exits(0).err().lines())
                 .satisfiesExactly(
-                        line -> assertThat(line).isEqualTo("checked: the settings, as the user kafka"),
+                        line -> assertThat(line)
+                                .startsWith("checked: the plugin's settings")
+                                .endsWith("as the user kafka"),
                         line -> assertThat(line).startsWith("checked: the class path"),
                         line -> assertThat(line).contains("may write", Shell.CLUSTER + " is importing"),
                         line -> assertThat(line).endsWith("can read a segment of orders-0"),
-                        line -> assertThat(line).startsWith("broker 1 is ready: no obstacles, 0 warnings"));
+                        line -> assertThat(line).startsWith("not checked: the broker's Java"),
+                        line -> assertThat(line)
+                                .startsWith("broker 1 has passed these checks: no obstacles, 0 warnings"));
         assertThat(storage.fetches).containsExactly("100.OFFSET");
         assertThat(shell.connections).isEmpty();
         assertThat(shell.provider.database.heartbeats(Shell.CLUSTER)).isEmpty();
@@ -141,6 +147,59 @@ final class CheckBrokerTest {
         assertNotReady("Value must be at least 1");
 
         Files.writeString(values, "threads=1");
+        check().exits(0);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            message.max.bytes                        | 2.097152e+07          | 20971520
+            log.local.retention.ms                   | '7200000   # two hours' | '7200000   '
+            log.segment.bytes                        | 4294967296            | 1024
+            log.retention.ms                         | ''                    | -1
+            log.cleaner.min.cleanable.ratio          | 50%                   | 5e-1
+            delete.topic.enable                      | yes                   | TRUE
+            quota.window.num                         | eleven                | 11
+            connections.max.reauth.ms                | 1h                    | 3600000
+            delegation.token.max.lifetime.ms         | 7d                    | 604800000
+            """)
+    void aValueOfTheWrongTypeIsRefused(String key, String wrong, String right) throws IOException {
+        machine.settings.put(key, wrong);
+        assertNotReady("Kafka would refuse " + key);
+
+        machine.settings.put(key, right);
+        check().exits(0);
+    }
+
+    @Test
+    void classesAndSettingsThatOnlyTheBrokerKnowsAreNoObstacle() throws IOException {
+        tier("orders");
+        machine.settings.putAll(Map.of(
+                "principal.builder.class", "com.example.Principals",
+                "authorizer.class.name", "com.example.Authorizer",
+                "vendor.buffer.bytes", "a lot"));
+        assertThat(check("--output json").exits(0).values("kind")).isEmpty();
+
+        machine.settings.putAll(Map.of(
+                "config.providers", "vault",
+                "config.providers.vault.class", "com.example.Vault",
+                "message.max.bytes", "${vault:kafka:size}"));
+        assertThat(check("--output json").exits(0).values("kind")).containsExactly("NOT_TRIED");
+    }
+
+    @Test
+    void theValueOfAPlaceholderIsParsedButNotShown() throws IOException {
+        Path values = Files.writeString(machine.bucket.resolve("values"), "size=only-for-kafka");
+        machine.settings.putAll(Map.of(
+                "config.providers",
+                "file",
+                "config.providers.file.class",
+                FileConfigProvider.class.getName(),
+                "message.max.bytes",
+                "${file:" + values + ":size}"));
+        assertNotReady("Kafka would refuse message.max.bytes");
+        assertThat(check().terminal()).doesNotContain("only-for-kafka");
+
+        Files.writeString(values, "size=1048576");
         check().exits(0);
     }
 
@@ -226,7 +285,8 @@ final class CheckBrokerTest {
         Result result = check("--output json").exits(0);
 
         assertThat(result.values("kind")).containsExactly("NOT_TRIED");
-        assertThat(result.err()).contains("broker 1 may start, but its access to the bucket is unknown: ");
+        assertThat(result.err())
+                .contains("broker 1 has passed these checks, but its access to the bucket is unknown: ");
     }
 
     @Test
@@ -253,7 +313,7 @@ final class CheckBrokerTest {
         Result result = check("--bootstrap-server b:1 --output json").exits(0);
 
         assertThat(result.values("kind")).containsExactly("NOT_TRIED");
-        assertThat(result.err()).contains("broker 1 may start: ");
+        assertThat(result.err()).contains("broker 1 has passed these checks: ", "Not everything could be tested");
     }
 
     @Test

@@ -188,7 +188,9 @@ public @Order(1) // It takes longest, and would otherwise run on its own at the 
             // The test's own user runs the brokers, and is root in some containers.
             check.add("--broker-runs-as-root");
             assertThat(shelfmark.run(check.toArray(String[]::new)).exits(0).output())
-                    .contains("can read a segment of history-0", "broker 1 is ready: no obstacles, 0 warnings");
+                    .contains(
+                            "can read a segment of history-0",
+                            "broker 1 has passed these checks: no obstacles, 0 warnings");
 
             ShelfmarkCommand.Run migration = start(withFile(GUIDE.commandAfter("## 5. "), file));
             try {
