@@ -307,6 +307,20 @@ final class UntidyHistoryTest extends TieredCluster {
     }
 
     @Test
+    void anAcceptedGapHoldsUpAGroupOnlyUntilASegmentFollowsIt() {
+        tier(0, 99);
+        leaderHas(7, 200, 199, configure());
+        shell.brokers.groups.commit("billing", partition.topicPartition(), 10);
+        shell.brokers.groups.running.add("billing");
+        String accept = " --yes --accept-missing-offsets 100";
+
+        assertThat(migrate(accept).exits(1).err()).contains("Wait for the partition's next upload");
+
+        tier(200, 299);
+        assertThat(migrate(accept).exits(0).warnings()).anyMatch(line -> line.contains("the plugin 0.11.0 or newer"));
+    }
+
+    @Test
     void anAcceptedLossDoesNotCoverALaterOne() {
         tier(100, 199);
         leaderHas(7, 200, 199, configure());

@@ -56,10 +56,9 @@ final class LostOffsets {
     /** Null without brokers. */
     private final @Nullable GroupGuard guard;
 
-    /** The gaps in partitions that are in use, in those that only the repair will lock, and in paused ones. */
+    /** The gaps in partitions that stay in use, and in those that are paused or that the repair will lock. */
     private final List<Coverage.Gap> inUse = new ArrayList<>();
 
-    private final List<Coverage.Gap> toBeLocked = new ArrayList<>();
     private final List<Coverage.Gap> paused = new ArrayList<>();
 
     /** The gaps that are safe for every group, unless the operator has accepted it. */
@@ -79,18 +78,18 @@ final class LostOffsets {
     /** Finds what the repair would give up, and has the leaders confirm it. Call this first. */
     void examine(List<CheckScope> scopes) {
         for (CheckScope scope : scopes) {
-            List<Coverage.Gap> unpaused = scope.mode() == CatalogueMode.IN_USE ? inUse : toBeLocked;
-            find(scope).stream()
-                    .filter(this::isConfirmed)
-                    .map(GivenUp::gap)
-                    .forEach(gap -> (isPaused(gap) ? paused : unpaused).add(gap));
+            for (GivenUp givenUp : find(scope)) {
+                if (isConfirmed(givenUp)) {
+                    (scope.mode() == CatalogueMode.IN_USE && !isPaused(givenUp.gap()) ? inUse : paused)
+                            .add(givenUp.gap());
+                }
+            }
         }
     }
 
     /** Says what would be given up, and fails if a group would skip intact records. */
     void preview() {
-        List<Coverage.Gap> all =
-                Stream.of(inUse, toBeLocked, paused).flatMap(List::stream).toList();
+        List<Coverage.Gap> all = Stream.concat(inUse.stream(), paused.stream()).toList();
         if (guard == null || all.isEmpty()) {
             return;
         }
@@ -105,8 +104,7 @@ final class LostOffsets {
     /** Fails if a group would skip intact records, and otherwise moves the stopped groups in the partitions in use. */
     void beforeRepair() {
         if (guard != null) {
-            guard.check(
-                    unpassed(Stream.concat(paused.stream(), toBeLocked.stream()).toList()));
+            guard.check(unpassed(paused));
             clear(guard, inUse);
         }
     }

@@ -84,6 +84,7 @@ record Exposure(Group group, TopicPartition partition, long offset, long resumes
         if (group.hasMembers()) {
             return Remedy.STOP;
         }
+        // If a move should have been enough, it has not lasted, because a consumer runs without being a member.
         Remedy afterTheMove = next().map(LostRange::remedy).orElse(Remedy.STOP);
         return afterTheMove == Remedy.READ_ON ? Remedy.MOVE_FIRST : afterTheMove;
     }
@@ -94,7 +95,7 @@ record Exposure(Group group, TopicPartition partition, long offset, long resumes
         if (resumesAt > offset) {
             text += group.hasMembers()
                     ? ", is running in the gap"
-                    : ", is stopped, and can be moved to offset " + resumesAt;
+                    : ", has no members, and can be moved to offset " + resumesAt;
         }
         text += next().map(range -> (range.isReadable() ? ", and must read up to" : ", and would reach a gap at")
                         + " offset " + range.start())

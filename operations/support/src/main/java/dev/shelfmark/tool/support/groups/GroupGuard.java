@@ -12,14 +12,12 @@ import dev.shelfmark.tool.support.kafka.Groups.Listing;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.apache.kafka.common.TopicPartition;
 
 /**
  * Makes sure that giving up offsets costs the groups only those offsets, where the brokers do not take consumers past
@@ -39,9 +37,6 @@ public final class GroupGuard {
     private final Groups groups;
     private final SkipOption option;
     private final Messages messages;
-
-    /** Groups without members that have committed nevertheless, because their consumers assign themselves partitions. */
-    private final Set<String> committing = new HashSet<>();
 
     public GroupGuard(Groups groups, SkipOption option, Messages messages) {
         this.groups = groups;
@@ -75,41 +70,26 @@ public final class GroupGuard {
         boolean isStillClear();
     }
 
-    /** Moves only the groups whose offsets stay still, since the others are not really stopped. */
+    /**
+     * Consumers that assign themselves partitions are no members of their group, so we move only the groups whose offsets
+     * stay still. One that waits at a lost segment commits the same offset again, so we also give it time to undo the move.
+     */
     private void moveStoppedGroups(Collection<LostRange> ranges, List<Exposure> first) {
         messages.line("waiting to see whether the stopped groups' offsets stay still");
         groups.awaitCommits();
-        List<Exposure> second = survey(ranges).movable();
-        Set<Group> still = first.stream().map(Exposure::group).collect(Collectors.toSet());
-        Set<String> moved = new HashSet<>();
-        Multimaps.index(second, Exposure::group).asMap().forEach((group, exposures) -> {
-            if (still.contains(group) && move(group, exposures)) {
-                moved.add(group.id());
-            } else {
-                committing.add(group.id());
-            }
-        });
-        if (!moved.isEmpty()) {
-            // A consumer that waits at a lost segment commits the same offset again and again, which undoes the move.
-            groups.awaitCommits();
-            survey(ranges).movable().stream()
-                    .map(exposure -> exposure.group().id())
-                    .filter(moved::contains)
-                    .forEach(committing::add);
-        }
+        List<Exposure> still = new ArrayList<>(survey(ranges).movable());
+        still.retainAll(Set.copyOf(first));
+        Multimaps.index(still, Exposure::group).asMap().forEach(this::move);
+        groups.awaitCommits();
     }
 
-    private boolean move(Group group, Collection<Exposure> exposures) {
-        Map<TopicPartition, Long> offsets =
-                exposures.stream().collect(Collectors.toMap(Exposure::partition, Exposure::resumesAt));
-        if (!groups.move(group, offsets)) {
-            return false;
+    private void move(Group group, Collection<Exposure> exposures) {
+        if (groups.move(
+                group, exposures.stream().collect(Collectors.toMap(Exposure::partition, Exposure::resumesAt)))) {
+            exposures.forEach(
+                    exposure -> messages.line(EscapingWriter.oneLine("moved the group " + group.id() + " from offset "
+                            + exposure.offset() + " to " + exposure.resumesAt() + " in " + exposure.partition())));
         }
-        for (Exposure exposure : exposures) {
-            messages.line(EscapingWriter.oneLine("moved the group " + group.id() + " from offset " + exposure.offset()
-                    + " to " + exposure.resumesAt() + " in " + exposure.partition()));
-        }
-        return true;
     }
 
     private boolean lookAgain(Collection<LostRange> ranges) {
@@ -132,12 +112,7 @@ public final class GroupGuard {
         Listing listing = ranges.isEmpty()
                 ? Listing.NONE
                 : groups.list(ranges.stream().map(LostRange::partition).collect(Collectors.toSet()));
-        List<Group> all = listing.groups().stream()
-                .map(group -> committing.contains(group.id())
-                        ? new Group(group.id(), group.isShareGroup(), true, group.offsets())
-                        : group)
-                .toList();
-        return new Survey(listing, Exposure.of(all, ranges));
+        return new Survey(listing, Exposure.of(listing.groups(), ranges));
     }
 
     private List<Exposure> atRisk(Survey survey, Predicate<Exposure> isSafe) {
