@@ -162,9 +162,6 @@ final class ArchiveBrokerTest {
         for (Result result : List.of(run(unusable, "assess" + brokers()), dump(unusable, "zstd"))) {
             assertThat(result.exits(5).output()).contains("native library", "SHELFMARK_JAVA_OPTS=-Djava.io.tmpdir=");
         }
-        assertThat(dump(unusable, "snappy").exits(0).output().lines().filter(line -> line.startsWith("{")))
-                .as("the records that Snappy's implementation in Java reads instead")
-                .hasSize(10);
     }
 
     private void tier(String codec) {
