@@ -116,12 +116,11 @@ final class CopyRetirement {
         describe(this::dispensable).ifPresent(rows -> run.progress.line("would retire " + rows));
     }
 
-    void apply() {
-        describe(this::retire).ifPresent(rows -> {
-            run.progress.line("retired " + rows);
-            run.progress.note("their objects stay in the bucket. 'shelfmark clean' deletes them while the cluster is"
-                    + " ready (docs/guides/rollback.md#second-copies)");
-        });
+    /** Returns whether any row was retired. */
+    boolean apply() {
+        Optional<String> retired = describe(this::retire);
+        retired.ifPresent(rows -> run.progress.line("retired " + rows));
+        return retired.isPresent();
     }
 
     private Optional<String> describe(Function<Overlap, List<SegmentRecord>> ofPartition) {

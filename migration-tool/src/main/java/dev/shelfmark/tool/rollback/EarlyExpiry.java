@@ -19,15 +19,21 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the topics in which second copies would make Kafka's retention delete a segment once the plugin is gone. */
+/** Finds the topics in which second copies would make Kafka's retention delete too early once the plugin is gone. */
 final class EarlyExpiry {
 
     /**
      * What the fullest partition of a topic needs.
      *
      * @param limit a {@code retention.bytes} that keeps as many records as today's
+     * @param isDue whether Kafka would delete a segment at once, rather than when the topic has filled up
      */
-    private record Need(TopicIdPartition partition, long countedTwice, long limit) {}
+    private record Excess(TopicIdPartition partition, long countedTwice, long limit, boolean isDue) {
+        Excess with(Excess other) {
+            Excess larger = limit >= other.limit ? this : other;
+            return new Excess(larger.partition, larger.countedTwice, larger.limit, isDue || other.isDue);
+        }
+    }
 
     private final Migration run;
     private final CountedSegments counted;
@@ -38,7 +44,7 @@ final class EarlyExpiry {
     }
 
     /**
-     * Returns a loss for each such topic.
+     * Returns an error for each topic that would lose a segment at once, and a warning for each of the others.
      *
      * @param ignored segments that are about to be retired
      * @param otherCure a way out that comes before raising the limit, as a clause that can be followed by "or"
@@ -55,7 +61,7 @@ final class EarlyExpiry {
         }
         Map<TopicIdPartition, PartitionLog> logs = run.kafka.logs(
                 limited.stream().map(overlap -> overlap.partition().topic()).collect(Collectors.toSet()));
-        Map<String, Need> needs = new TreeMap<>();
+        Map<String, Excess> needs = new TreeMap<>();
         for (Overlap overlap : limited) {
             TopicIdPartition partition = overlap.partition();
             TopicInfo topic = topics.get(partition.topicId());
@@ -68,13 +74,9 @@ final class EarlyExpiry {
             long left = Overlap.bytes(segments)
                     + onlyLocalBytes(segments, logs.get(partition), topic)
                     - oldest(segments).sizeInBytes();
-            if (RetentionLimits.of(topic).isReachedBy(left)) {
-                long twice = overlap.bytesOfSecondCopies();
-                needs.merge(
-                        topic.name(),
-                        new Need(partition, twice, Math.max(topic.retentionBytes() + twice, left + 1)),
-                        (one, other) -> one.limit >= other.limit ? one : other);
-            }
+            long twice = overlap.bytesOfSecondCopies();
+            long limit = Math.max(topic.retentionBytes() + twice, left + 1);
+            needs.merge(topic.name(), new Excess(partition, twice, limit, RetentionLimits.of(topic).isReachedBy(left)), Excess::with);
         }
         return needs.values().stream().map(need -> loss(need, otherCure)).toList();
     }
@@ -106,14 +108,15 @@ final class EarlyExpiry {
         return Math.max(0, log.bytes() - alsoTiered);
     }
 
-    private Obstacle loss(Need need, String otherCure) {
-        return Obstacle.error(
-                Obstacle.Kind.SECOND_COPIES,
-                "without the plugin, Kafka would count " + Formats.bytes(need.countedTwice) + " of second copies in "
-                        + need.partition.topicPartition() + " towards retention.bytes, and delete the oldest records",
-                List.of(otherCure + ", or raise the limit until today's segments have expired. "
-                        + TopicRules.MANAGED_TOPICS
-                        + ":\nkafka-configs.sh " + run.options.brokers.forKafkasTools() + " --alter --topic "
-                        + need.partition.topic() + " --add-config retention.bytes=" + need.limit));
+    private Obstacle loss(Excess excess, String otherCure) {
+        String problem = "without the plugin, Kafka would count " + Formats.bytes(excess.countedTwice) + " of second copies in "
+                + excess.partition.topicPartition() + " towards retention.bytes, and "
+                + (excess.isDue ? "delete the oldest records" : "keep that much less once the topic is full");
+        String raise = (excess.isDue ? otherCure + ", or" : "Unless you have done so,")
+                + " raise the limit until today's segments have expired. " + TopicRules.MANAGED_TOPICS
+                + ":\nkafka-configs.sh " + run.options.brokers.forKafkasTools() + " --alter --topic "
+                + excess.partition.topic() + " --add-config retention.bytes=" + excess.limit;
+        Obstacle loss = Obstacle.error(Obstacle.Kind.SECOND_COPIES, problem, List.of(raise));
+        return excess.isDue ? loss : loss.asWarning();
     }
 }

@@ -134,23 +134,24 @@ final class LossCheck {
     private String retirementAdvice() {
         return bucket.isPresent()
                 ? "Run the command again, which retires new second copies if 'shelfmark check' finds their segments intact"
-                : "Add the bucket to the configuration file (docs/reference/bucket.md), so that the command can retire"
-                        + " the second copies";
+                : "Add the bucket with --bucket, so that the command can retire the second copies";
     }
 
-    /** Returns a loss as an error, or as a warning if the operator has accepted it. */
+    /** Returns a loss as it is, or as a warning if the operator has accepted it. */
     Obstacle asObstacle(Obstacle loss) {
-        return isAccepted
+        return isAccepted && loss.blocks()
                 ? Obstacle.warning(loss.kind(), loss.problem(), "You have accepted this with " + OPTION)
                 : loss;
     }
 
-    /** Fails if there is a loss. If the operator has accepted losses, prints each one once. */
-    void require(List<Obstacle> losses) {
-        if (isAccepted || losses.isEmpty()) {
-            losses.stream()
-                    .filter(told::add)
-                    .forEach(loss -> run.progress.warning(asObstacle(loss).text()));
+    /** Fails if there is a loss that blocks and has not been accepted. Prints each of the others once. */
+    void require(List<Obstacle> found) {
+        List<Obstacle> judged = found.stream().map(this::asObstacle).toList();
+        judged.stream()
+                .filter(each -> !each.blocks() && told.add(each))
+                .forEach(each -> run.progress.warning(each.text()));
+        List<Obstacle> losses = judged.stream().filter(Obstacle::blocks).toList();
+        if (losses.isEmpty()) {
             return;
         }
         run.progress.note("in an emergency, " + OPTION + " continues in spite of what follows");

@@ -33,9 +33,7 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code shelfmark rollback}: moves a cluster from the catalogue back to Kafka's metadata topic. If an earlier rollback
@@ -48,8 +46,9 @@ import picocli.CommandLine.Spec;
                     + " checks that every broker can start Kafka's own manager, writes the catalogue to"
                     + " __remote_log_metadata, and verifies the result with Kafka's own cache. After you"
                     + " confirm, it deletes the topic's outdated records and switches the brokers over.",
-            "It stops before the switch if Kafka's own manager would lose records. If the configuration file names"
-                    + " the bucket, it first retires the rows of second copies, even with --prepare-only. On a cluster"
+            "It stops before the switch if Kafka's own manager would lose records. With the bucket, it first"
+                    + " retires the rows of second copies, even with --prepare-only, after which 'clean' can delete their"
+                    + " objects. On a cluster"
                     + " that is already rolled back, it checks whether the plugin can be removed.",
             "The checks of --dry-run run before the catalogue is exported. During the"
                     + " switch, uploads and remote"
@@ -61,11 +60,11 @@ public final class RollbackCommand extends ToolCommand {
     private static final String NEXT = "brokers need the database until you remove the plugin's settings from their"
             + " files, and restart them one by one (docs/guides/rollback.md#remove-the-plugin)";
 
-    @Spec
-    private CommandSpec command = CommandSpec.create();
-
     @Mixin
     private final MigrationOptions options = new MigrationOptions();
+
+    @Mixin
+    private final BucketOptions bucket = new BucketOptions();
 
     @Option(
             names = LossCheck.OPTION,
@@ -77,6 +76,14 @@ public final class RollbackCommand extends ToolCommand {
     protected void run() {
         options.validate();
         options.requireAnswer(context());
+        try {
+            connectAndRun();
+        } catch (StoreException.Unavailable | StoreException.SchemaMismatch e) {
+            throw CommandException.as(e, e.getMessage() + ". " + Preflight.IF_DATABASE_IS_LOST);
+        }
+    }
+
+    private void connectAndRun() {
         StoreAdministration administration = target().administration();
         CatalogueStore store = target().store();
         try (Brokers kafka = context().brokers().connect(options.brokers.required())) {
@@ -88,9 +95,8 @@ public final class RollbackCommand extends ToolCommand {
                         .or(() -> ExpectedPartitions.of(kafka))
                         .ifPresent(this::useExpectedPartitions);
             }
-            Optional<BucketOptions> bucket = BucketOptions.inFile(command)
-                    .map(named -> named.checkingBrokersFile(TrustedFiles.of(context())::requireForBucket));
-            LossCheck losses = new LossCheck(run, bucket, acceptsLoss);
+            bucket.checkingBrokersFile(TrustedFiles.of(context())::requireForBucket);
+            LossCheck losses = new LossCheck(run, Optional.of(bucket).filter(BucketOptions::given), acceptsLoss);
             if (options.dryRun) {
                 exitWith(CheckResult.print(findObstacles(run, losses), run, out()));
                 return;
@@ -132,6 +138,8 @@ public final class RollbackCommand extends ToolCommand {
             LossCheck.Forecast forecast = losses.beforeExport();
             forecast.retirement().printPlan();
             forecast.losses().forEach(loss -> found.add(losses.asObstacle(loss)));
+            new ReplicaGuard(run).asWarning().ifPresent(late -> found.add(
+                    Obstacle.error(late.kind(), "the plugin would have to stay, because " + late.problem(), late.steps())));
         }
         return found;
     }
@@ -184,11 +192,17 @@ public final class RollbackCommand extends ToolCommand {
         }
         Switchover switchover = new Switchover(run, Switchover.Route.TO_THE_TOPIC);
         switchover.awaitBrokers();
-        retirement.apply();
+        boolean hasRetired = retirement.apply();
         Rollback work = Rollback.prepare(run, losses);
         // If we had to wait, export the latest changes now, to keep the pause short.
         if (switchover.awaitBrokers()) {
             work.catchUp();
+        }
+        if (options.yes && hasRetired) {
+            progress().note("the objects of the retired rows stay in the bucket (docs/guides/rollback.md#second-copies)");
+        } else if (!options.yes) {
+            progress().note("Kafka never deletes the objects of retired rows, and 'shelfmark clean' cannot do so after the"
+                    + " rollback. To leave none behind, stop here, run 'shelfmark clean', and then roll back");
         }
         if (switchover.moveWhenAllowed(work)) {
             switchover.confirm();

@@ -2,6 +2,7 @@ package dev.shelfmark.tool.rollback;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -294,6 +295,28 @@ class RollbackCommandTest extends MigratingCluster {
 
         assertThat(rollback().exits(1).err()).contains("208 tiered offsets", "shelfmark check");
         assertThat(now().revision()).isEqualTo(4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLostDatabaseLeadsToTheRecovery(boolean isUnreachable) {
+        if (isUnreachable) {
+            shell.fail(new StoreException.Unavailable("connection refused", null));
+        } else {
+            shell.provider.schemaVersion = 0;
+        }
+        String guide = "recovery.md#the-database-is-older-or-lost";
+
+        assertThat(rollback().exits(3).err()).contains(guide);
+        assertThat(rollback("--dry-run").exits(3).err()).contains(guide);
+        assertThat(marked()).hasSize(3);
+    }
+
+    @Test
+    void theSchemaIsToBeUpgradedOnlyAfterAllBrokers() {
+        shell.provider.schemaVersion = 1;
+
+        assertThat(rollback().exits(3).err()).contains("'shelfmark upgrade-schema' once all brokers run this release");
     }
 
     @Test

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.metadata.storage.KafkaCache;
 import org.junit.jupiter.api.Test;
@@ -89,6 +91,9 @@ class RollbackLossesTest extends MigratingCluster {
             Files.write(
                     object(segment, "rsm-manifest"),
                     AivenObjects.manifest("orders", rows.key().topicId(), 0, segment, true, bytes));
+            for (String file : List.of("log", "indexes", "rsm-manifest")) {
+                Files.setLastModifiedTime(object(segment, file), FileTime.fromMillis(segment.eventTimestampMs()));
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -157,7 +162,7 @@ class RollbackLossesTest extends MigratingCluster {
         List<SegmentRecord> kept = tierWithSecondCopies();
         limit(560);
 
-        assertThat(rollback().exits(0).err()).contains("retired 4 second copies (400 B)", "shelfmark clean");
+        assertThat(rollback().exits(0).err()).contains("retired 4 second copies (400 B)", "stay in the bucket");
 
         assertKafkaHasOnly(kept);
         KafkaCache cache = kafkasCache();
@@ -245,13 +250,58 @@ class RollbackLossesTest extends MigratingCluster {
         rollback().exits(0);
     }
 
-    @ParameterizedTest
-    @ValueSource(longs = {-1, 851})
-    void secondCopiesThatMakeKafkaDeleteNothingAreNoObstacle(long limit) {
+    @Test
+    void secondCopiesAreNoObstacleWithoutALimit() {
         tierWithSecondCopies();
-        limit(limit);
 
+        assertThat(rollback().exits(0).warnings()).noneMatch(warning -> warning.contains("orders"));
+    }
+
+    @Test
+    void saysByHowMuchSecondCopiesWillShortenATopicThatIsNotFullYet() {
+        tierWithSecondCopies();
+        limit(851);
+
+        assertThat(rollback("--dry-run", "--output=json").exits(0).values("kind")).contains("SECOND_COPIES");
+        for (Result each : List.of(rollback().exits(0), rollback().exits(0))) {
+            assertThat(each.warnings()).filteredOn(warning -> warning.contains("orders-0")).singleElement().satisfies(warning -> {
+                assertThat(warning).contains("400 B");
+                assertThat(advisedLimit(warning)).isEqualTo(1251);
+            });
+        }
+    }
+
+    @Test
+    void theBucketCanBeNamedOnTheCommandLine() {
+        List<SegmentRecord> kept = tierWithSecondCopies();
+        limit(560);
+
+        rollback("--bucket", bucket.toString()).exits(0);
+
+        assertKafkaHasOnly(kept);
+    }
+
+    @Test
+    void theRehearsalAndThePromptAdviseTheOrderThatLeavesNoRetiredObject() throws IOException {
+        nameTheBucket();
+        List<SegmentRecord> kept = tierWithSecondCopies();
+
+        assertThat(rollback("--prepare-only").exits(0).nextSteps()).singleElement().asString()
+                .containsSubsequence("'shelfmark clean'", "'shelfmark rollback --yes'");
+        shell.typed = "no";
+        assertThat(rollback().exits(1).err()).containsSubsequence("'shelfmark clean'", "Type 'yes'");
+        shell.typed = null;
+
+        String clean = "clean --bootstrap-server broker:9092 --plan " + bucket.resolveSibling("plan");
+        shell.runConfigured(clean).exits(0);
+        shell.runConfigured(clean + " --yes").exits(0);
         rollback().exits(0);
+
+        assertKafkaHasOnly(kept);
+        try (Stream<Path> objects = Files.list(object(kept.get(0), "log").getParent())) {
+            assertThat(objects.filter(path -> path.toString().endsWith(".log")))
+                    .containsExactlyInAnyOrder(object(kept.get(0), "log"), object(kept.get(1), "log"));
+        }
     }
 
     /** The plugin counts both of these segments too, so Kafka's own manager changes nothing. */

@@ -159,7 +159,8 @@ public final class Switchover {
      * asked only for the preparation.
      */
     public boolean moveWhenAllowed(Work work) {
-        String notYet = "the cluster is still " + StateMeaning.name(route.from()) + "; to " + route.step() + ", run '"
+        String notYet = "the cluster is still " + StateMeaning.name(route.from()) + "; to " + route.step() + ", run "
+                + (route.to() == ClusterState.BRIDGED ? "'shelfmark clean' if rows were retired, and then '" : "'")
                 + route.command() + " --yes'";
         if (run.options.prepareOnly) {
             work.postpone();

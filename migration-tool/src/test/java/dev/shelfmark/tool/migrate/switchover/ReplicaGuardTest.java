@@ -107,6 +107,17 @@ class ReplicaGuardTest extends MigratingCluster {
     }
 
     @Test
+    void aDryRunOfTheRollbackFailsLikeTheRollbackItself() {
+        migrate().exits(0);
+
+        assertThat(rollback("--dry-run", "--output=json").exits(1).values("kind")).contains("LATE_REPLICAS");
+        rollback("--dry-run", "--accept-late-replicas", late.toString()).exits(0);
+
+        shell.brokers.replicas().makeWhole(late, 2);
+        rollback("--dry-run").exits(0);
+    }
+
+    @Test
     void aReplicaThatDoesNotAnswerCountsUnlessItsBrokerIsAbsent() {
         migrate("--import-only").exits(0);
         shell.brokers.replicas().silent.add(2);

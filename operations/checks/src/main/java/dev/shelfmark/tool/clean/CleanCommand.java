@@ -30,8 +30,8 @@ import picocli.CommandLine.Option;
                     + " topics are retired.",
             "Without --yes, the command only writes a plan. With --yes, it checks everything again,"
                     + " and deletes the objects in the plan that have not changed since. It refuses to run"
-                    + " unless every cluster in the catalogue is ready, or if the bucket contains segments"
-                    + " that are missing from the catalogue.",
+                    + " unless this cluster is ready and all others are ready or bridged, or if the bucket contains"
+                    + " segments that are missing from the catalogue.",
             "Needs the brokers, the bucket, the auditor's privileges, and permission to delete objects."
         },
         footer = {

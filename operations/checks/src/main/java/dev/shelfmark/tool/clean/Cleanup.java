@@ -63,7 +63,7 @@ final class Cleanup {
      * @param included the kinds of finding to include in addition to orphans
      */
     ExitCode plan(Set<FindingType> included, ResultFile file) {
-        requireTrustedCatalogue();
+        requireTrustedCatalogue(included);
         Predicate<Finding> wanted =
                 finding -> finding.cause().remedy() == Remedy.CLEAN || included.contains(finding.kind());
         AtomicBoolean complete = new AtomicBoolean();
@@ -78,7 +78,7 @@ final class Cleanup {
 
     /** Deletes the objects that are in the approved plan and that the rules still consider unneeded. */
     ExitCode delete(Predicate<Finding> approved, int parallelRequests) {
-        requireTrustedCatalogue();
+        requireTrustedCatalogue(Set.of());
         // Check everything before deleting anything, because any partition may reveal that the catalogue is outdated.
         requireCompleteCheck(checker.checkPartitions(Cleanup::requireNoSignOfLostRows));
         CheckSummary summary;
@@ -144,9 +144,9 @@ final class Cleanup {
         return Formats.count(objectSizes.getCount(), "object") + " (" + Formats.bytes(objectSizes.getSum()) + ")";
     }
 
-    private void requireTrustedCatalogue() {
+    private void requireTrustedCatalogue(Set<FindingType> included) {
         requireNoSignOfLostRows(checker.clusterFindings());
-        ObjectDeleter.requireReadyClusters(session);
+        ObjectDeleter.requireReadyClusters(session, included.contains(FindingType.OBJECT_OF_UNKNOWN_TOPIC));
         // This covers other clusters too, because an unreadable summary may hide that a topic belongs to one of them.
         requireNoSignOfLostRows(checker.topics().unreadable());
         session.requireRightBucket(checker, CatalogueMode.IN_USE);

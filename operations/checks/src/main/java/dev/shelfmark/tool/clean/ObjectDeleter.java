@@ -14,6 +14,7 @@ import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.check.CheckSession;
 import dev.shelfmark.tool.check.finding.Finding;
+import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.storage.bucket.Bucket;
 import dev.shelfmark.tool.storage.bucket.SegmentName;
 import dev.shelfmark.tool.storage.bucket.StoredObject;
@@ -23,6 +24,7 @@ import dev.shelfmark.tool.support.failure.CommandException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -43,17 +45,27 @@ record ObjectDeleter(CheckSession session, Bucket bucket, Workers requests) {
     /**
      * Returns the quarantines of every cluster in the catalogue, by cluster id. Fails if a cluster is not ready, or if
      * its brokers refuse the catalogue.
+     *
+     * <p>Another cluster may also be bridged. Its rows are outdated then, but it has no objects under this cluster's
+     * topic ids, unless the catalogue lists such a topic under both clusters, in which case the rules spare its objects.
+     *
+     * @param hasUnknownTopics whether objects of unknown topics are to go, which a bridged cluster may have created
      */
-    static Map<String, QuarantineStatus> requireReadyClusters(CheckSession session) {
+    static Map<String, QuarantineStatus> requireReadyClusters(CheckSession session, boolean hasUnknownTopics) {
+        String own = Objects.requireNonNull(session.brokers()).clusterId();
         StoreAdministration administration = session.store().administration();
         Map<String, QuarantineStatus> statuses = new HashMap<>();
         for (ClusterRecord cluster : session.listing().clusters()) {
             String id = cluster.clusterId();
             ClusterStatus status =
                     ClusterStatus.read(administration, id, session.context().now());
+            boolean isBeside = status.state() == ClusterState.BRIDGED && !id.equals(own);
             if (status.state() == ClusterState.RECOVERING && cluster.condition() == CatalogueCondition.REPLACED) {
                 throw replaced(id);
-            } else if (status.state() != ClusterState.READY) {
+            } else if (isBeside && hasUnknownTopics) {
+                throw CommandException.refused("cluster " + id + " is bridged, so the objects of unknown topics may be its"
+                        + " own, and nothing more is deleted. Make a plan without --include " + FindingType.OBJECT_OF_UNKNOWN_TOPIC);
+            } else if (status.state() != ClusterState.READY && !isBeside) {
                 throw untrusted(id, "is " + StateMeaning.name(status.state()));
             } else if (status.refusals().isCatalogueRefused()) {
                 throw untrusted(id, "has brokers that refuse the catalogue");
@@ -84,7 +96,7 @@ record ObjectDeleter(CheckSession session, Bucket bucket, Workers requests) {
      */
     void delete(List<Finding> findings, Consumer<Finding> deleted) {
         for (List<Finding> batch : Lists.partition(findings, BATCH)) {
-            Map<String, QuarantineStatus> clusters = requireReadyClusters(session);
+            Map<String, QuarantineStatus> clusters = requireReadyClusters(session, batch.stream().anyMatch(finding -> finding.kind() == FindingType.OBJECT_OF_UNKNOWN_TOPIC));
             for (Finding finding : batch) {
                 SegmentName name = finding.objects().name();
                 if (clusters.entrySet().stream()

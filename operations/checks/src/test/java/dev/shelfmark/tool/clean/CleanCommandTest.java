@@ -166,6 +166,32 @@ final class CleanCommandTest extends TieredCluster {
     }
 
     @Test
+    void aBridgedClusterIsNeverCleaned() {
+        clean("").exits(0);
+        shell.cluster(new ClusterRecord(Shell.CLUSTER, ClusterState.BRIDGED, 2, Shell.NOW, "bob", ""));
+
+        assertThat(clean(" --yes").exits(1).err()).contains("is bridged");
+        assertThat(exists(orphan)).isTrue();
+    }
+
+    /** The bridged cluster may have created the unknown topic since its rollback. */
+    @Test
+    void anotherClusterThatIsBridgedKeepsOnlyTheObjectsOfUnknownTopics() {
+        AuditFixture foreign = AuditFixture.of(shell.store(), "foreign", 0);
+        SegmentRecord unknown = segment(0, 99);
+        upload(foreign, unknown);
+        clean(" --include OBJECT_OF_UNKNOWN_TOPIC").exits(0);
+        shell.cluster(new ClusterRecord("other", ClusterState.BRIDGED, 1, Shell.NOW, "bob", ""));
+
+        assertThat(clean(" --yes").exits(1).err()).contains("cluster other is bridged");
+        assertThat(clean(" --include OBJECT_OF_UNKNOWN_TOPIC").exits(1).err()).contains("cluster other is bridged");
+        planAndApply("");
+
+        assertThat(exists(orphan)).isFalse();
+        assertThat(object(foreign, unknown, "log")).exists();
+    }
+
+    @Test
     void aClusterThatARestoreHasReplacedMustBeDeletedFirst() {
         shell.cluster(new ClusterRecord(
                 "lost", ClusterState.RECOVERING, 1, Shell.NOW, "bob", "", CatalogueCondition.REPLACED));
