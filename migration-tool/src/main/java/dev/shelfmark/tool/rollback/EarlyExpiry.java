@@ -76,7 +76,11 @@ final class EarlyExpiry {
                     - oldest(segments).sizeInBytes();
             long twice = overlap.bytesOfSecondCopies();
             long limit = Math.max(topic.retentionBytes() + twice, left + 1);
-            needs.merge(topic.name(), new Excess(partition, twice, limit, RetentionLimits.of(topic).isReachedBy(left)), Excess::with);
+            needs.merge(
+                    topic.name(),
+                    new Excess(
+                            partition, twice, limit, RetentionLimits.of(topic).isReachedBy(left)),
+                    Excess::with);
         }
         return needs.values().stream().map(need -> loss(need, otherCure)).toList();
     }
@@ -109,9 +113,10 @@ final class EarlyExpiry {
     }
 
     private Obstacle loss(Excess excess, String otherCure) {
-        String problem = "without the plugin, Kafka would count " + Formats.bytes(excess.countedTwice) + " of second copies in "
-                + excess.partition.topicPartition() + " towards retention.bytes, and "
-                + (excess.isDue ? "delete the oldest records" : "keep that much less once the topic is full");
+        String problem =
+                "without the plugin, Kafka would count " + Formats.bytes(excess.countedTwice) + " of second copies in "
+                        + excess.partition.topicPartition() + " towards retention.bytes, and "
+                        + (excess.isDue ? "delete the oldest records" : "keep that much less once the topic is full");
         String raise = (excess.isDue ? otherCure + ", or" : "Unless you have done so,")
                 + " raise the limit until today's segments have expired. " + TopicRules.MANAGED_TOPICS
                 + ":\nkafka-configs.sh " + run.options.brokers.forKafkasTools() + " --alter --topic "

@@ -8,6 +8,7 @@ import dev.shelfmark.tool.migrate.shared.Obstacles;
 import dev.shelfmark.tool.storage.bucket.BucketOptions;
 import dev.shelfmark.tool.support.cli.TopicCopy;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.groups.SkipOption;
 import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
@@ -33,12 +34,18 @@ final class LossCheck {
     private final Migration run;
     private final Optional<BucketOptions> bucket;
     private final boolean isAccepted;
+    private final GapGuard gaps;
     private final Set<Obstacle> told = new HashSet<>();
 
-    LossCheck(Migration run, Optional<BucketOptions> bucket, boolean isAccepted) {
+    LossCheck(Migration run, Optional<BucketOptions> bucket, boolean isAccepted, SkipOption skipping) {
         this.run = run;
         this.bucket = bucket;
         this.isAccepted = isAccepted;
+        this.gaps = new GapGuard(run, skipping);
+    }
+
+    GapGuard gaps() {
+        return gaps;
     }
 
     /** Reads the whole catalogue, and changes nothing. */
@@ -115,7 +122,7 @@ final class LossCheck {
     /**
      * Stops the rollback if what has been exported loses records. Brokers may have added second copies since the
      * retirement, and only a new export can leave these out. Expired rows are not judged again, because deletions pause
-     * with the uploads.
+     * with the uploads. The groups are, because the operator may have taken hours to confirm.
      */
     void requireSafeExport(OverlapSearch search, List<ReadHole> holes) {
         Map<Uuid, TopicInfo> topics = run.kafka.topics();
@@ -129,6 +136,7 @@ final class LossCheck {
                         retirementAdvice() + ", or stay with the catalogue until these records have expired.")
                 .ifPresent(found::add);
         require(found);
+        gaps.requirePassed();
     }
 
     private String retirementAdvice() {

@@ -17,6 +17,7 @@ import dev.shelfmark.tool.migrate.switchover.Switchover;
 import dev.shelfmark.tool.support.cluster.DeletionMarks;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.groups.SkipOption;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.time.Duration;
@@ -71,7 +72,7 @@ public final class Rollback implements Switchover.Work {
     private boolean lifted;
 
     public Rollback(Migration run, Map<Integer, Long> afterMarker) {
-        this(run, afterMarker, new LossCheck(run, Optional.empty(), false));
+        this(run, afterMarker, new LossCheck(run, Optional.empty(), false, new SkipOption()));
     }
 
     private Rollback(Migration run, Map<Integer, Long> afterMarker, LossCheck losses) {

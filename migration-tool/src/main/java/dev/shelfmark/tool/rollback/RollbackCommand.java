@@ -25,6 +25,7 @@ import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.cli.TopicCopy;
 import dev.shelfmark.tool.support.cluster.ExpectedPartitions;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.groups.SkipOption;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
@@ -46,7 +47,8 @@ import picocli.CommandLine.Option;
                     + " checks that every broker can start Kafka's own manager, writes the catalogue to"
                     + " __remote_log_metadata, and verifies the result with Kafka's own cache. After you"
                     + " confirm, it deletes the topic's outdated records and switches the brokers over.",
-            "It stops before the switch if Kafka's own manager would lose records. With the bucket, it first"
+            "It stops before the switch if Kafka's own manager would lose records, or if a group has yet to"
+                    + " pass a gap. With the bucket, it first"
                     + " retires the rows of second copies, even with --prepare-only, after which 'clean' can delete their"
                     + " objects. On a cluster"
                     + " that is already rolled back, it checks whether the plugin can be removed.",
@@ -66,6 +68,9 @@ public final class RollbackCommand extends ToolCommand {
     @Mixin
     private final BucketOptions bucket = new BucketOptions();
 
+    @Mixin
+    private final SkipOption skipping = new SkipOption();
+
     @Option(
             names = LossCheck.OPTION,
             description = "In an emergency, roll back although Kafka's own manager would delete records too early, or"
@@ -79,7 +84,7 @@ public final class RollbackCommand extends ToolCommand {
         try {
             connectAndRun();
         } catch (StoreException.Unavailable | StoreException.SchemaMismatch e) {
-            throw CommandException.as(e, e.getMessage() + ". " + Preflight.IF_DATABASE_IS_LOST);
+            throw CommandException.as(e, e.getMessage() + ". " + Migration.IF_DATABASE_IS_LOST);
         }
     }
 
@@ -96,7 +101,8 @@ public final class RollbackCommand extends ToolCommand {
                         .ifPresent(this::useExpectedPartitions);
             }
             bucket.checkingBrokersFile(TrustedFiles.of(context())::requireForBucket);
-            LossCheck losses = new LossCheck(run, Optional.of(bucket).filter(BucketOptions::given), acceptsLoss);
+            LossCheck losses =
+                    new LossCheck(run, Optional.of(bucket).filter(BucketOptions::given), acceptsLoss, skipping);
             if (options.dryRun) {
                 exitWith(CheckResult.print(findObstacles(run, losses), run, out()));
                 return;
@@ -138,8 +144,11 @@ public final class RollbackCommand extends ToolCommand {
             LossCheck.Forecast forecast = losses.beforeExport();
             forecast.retirement().printPlan();
             forecast.losses().forEach(loss -> found.add(losses.asObstacle(loss)));
-            new ReplicaGuard(run).asWarning().ifPresent(late -> found.add(
-                    Obstacle.error(late.kind(), "the plugin would have to stay, because " + late.problem(), late.steps())));
+            losses.gaps().obstacle().ifPresent(found::add);
+            new ReplicaGuard(run)
+                    .asWarning()
+                    .ifPresent(late -> found.add(Obstacle.error(
+                            late.kind(), "the plugin would have to stay, because " + late.problem(), late.steps())));
         }
         return found;
     }
@@ -167,6 +176,7 @@ public final class RollbackCommand extends ToolCommand {
 
     private void rollBack(Migration run, LossCheck losses) {
         Preflight.require(run, preflight(run, losses));
+        losses.gaps().requirePassed();
         LossCheck.Forecast forecast = losses.beforeExport();
         losses.require(forecast.losses());
         run.topic.createIfAsked(run.options);
@@ -199,14 +209,18 @@ public final class RollbackCommand extends ToolCommand {
             work.catchUp();
         }
         if (options.yes && hasRetired) {
-            progress().note("the objects of the retired rows stay in the bucket (docs/guides/rollback.md#second-copies)");
+            progress()
+                    .note("the objects of the retired rows stay in the bucket (docs/guides/rollback.md#second-copies)");
         } else if (!options.yes) {
-            progress().note("Kafka never deletes the objects of retired rows, and 'shelfmark clean' cannot do so after the"
-                    + " rollback. To leave none behind, stop here, run 'shelfmark clean', and then roll back");
+            progress()
+                    .note(
+                            "Kafka never deletes the objects of retired rows, and 'shelfmark clean' cannot do so after the"
+                                    + " rollback. To leave none behind, stop here, run 'shelfmark clean', and then roll back");
         }
         if (switchover.moveWhenAllowed(work)) {
             switchover.confirm();
-            adviseRemoval(run);
+            requireWholeReplicas(run);
+            progress().next(NEXT);
         }
     }
 
@@ -258,16 +272,18 @@ public final class RollbackCommand extends ToolCommand {
         progress().line(state + ": the topic is the source of truth");
         try (TopicCopy topic = topicCopyOpener().copyMetadataTopic(run.kafka, progress())) {
             losses.require(losses.beforeRemoval(topic));
+            // This comes first, because it names a partition without a leader, for which the gaps would only time out.
+            requireWholeReplicas(run);
+            losses.gaps().requirePassedIn(topic);
         }
-        adviseRemoval(run);
+        progress().next(NEXT);
     }
 
     /** A late replica does not hold up the switch, because the plugin protects its records on either side. */
-    private void adviseRemoval(Migration run) {
+    private static void requireWholeReplicas(Migration run) {
         run.cancellation.removeDeadline();
         new ReplicaGuard(run)
                 .requireWhole(
                         "the topic is the source of truth, but keep the plugin until 'shelfmark rollback' succeeds");
-        progress().next(NEXT);
     }
 }

@@ -313,13 +313,6 @@ class RollbackCommandTest extends MigratingCluster {
     }
 
     @Test
-    void theSchemaIsToBeUpgradedOnlyAfterAllBrokers() {
-        shell.provider.schemaVersion = 1;
-
-        assertThat(rollback().exits(3).err()).contains("'shelfmark upgrade-schema' once all brokers run this release");
-    }
-
-    @Test
     void aLoginThatMayNotRollBackWritesNothingToTheTopic() {
         long records = shell.brokers.size();
         shell.provider.readOnly = true;

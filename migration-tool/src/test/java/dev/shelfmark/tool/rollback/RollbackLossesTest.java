@@ -8,8 +8,10 @@ import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
+import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.AuditFixture;
+import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
 import dev.shelfmark.tool.check.AivenObjects;
 import dev.shelfmark.tool.migrate.MigratingCluster;
@@ -26,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -40,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A rollback hands Kafka's own manager nothing that makes it lose records. A record takes ten bytes. */
 class RollbackLossesTest extends MigratingCluster {
     private static final String EMERGENCY = "--accept-data-loss";
+    private static final String GAP = "--accept-missing-offsets=10";
     private static final Pattern LIMIT =
             Pattern.compile("kafka-configs.sh .* --alter --topic orders --add-config retention.bytes=(\\d+)");
 
@@ -262,12 +266,16 @@ class RollbackLossesTest extends MigratingCluster {
         tierWithSecondCopies();
         limit(851);
 
-        assertThat(rollback("--dry-run", "--output=json").exits(0).values("kind")).contains("SECOND_COPIES");
+        assertThat(rollback("--dry-run", "--output=json").exits(0).values("kind"))
+                .contains("SECOND_COPIES");
         for (Result each : List.of(rollback().exits(0), rollback().exits(0))) {
-            assertThat(each.warnings()).filteredOn(warning -> warning.contains("orders-0")).singleElement().satisfies(warning -> {
-                assertThat(warning).contains("400 B");
-                assertThat(advisedLimit(warning)).isEqualTo(1251);
-            });
+            assertThat(each.warnings())
+                    .filteredOn(warning -> warning.contains("orders-0"))
+                    .singleElement()
+                    .satisfies(warning -> {
+                        assertThat(warning).contains("400 B");
+                        assertThat(advisedLimit(warning)).isEqualTo(1251);
+                    });
         }
     }
 
@@ -286,7 +294,9 @@ class RollbackLossesTest extends MigratingCluster {
         nameTheBucket();
         List<SegmentRecord> kept = tierWithSecondCopies();
 
-        assertThat(rollback("--prepare-only").exits(0).nextSteps()).singleElement().asString()
+        assertThat(rollback("--prepare-only").exits(0).nextSteps())
+                .singleElement()
+                .asString()
                 .containsSubsequence("'shelfmark clean'", "'shelfmark rollback --yes'");
         shell.typed = "no";
         assertThat(rollback().exits(1).err()).containsSubsequence("'shelfmark clean'", "Type 'yes'");
@@ -492,6 +502,80 @@ class RollbackLossesTest extends MigratingCluster {
                 .contains("1 expired segment", "second copies", "would not find offsets 15 to 19");
 
         assertThat(now().state()).isEqualTo(ClusterState.BRIDGED);
+    }
+
+    /** Offsets 10 to 19 are lost, and the group has yet to reach them. */
+    private void tierAroundAGap() {
+        tier(0, 9);
+        tier(20, 29);
+        brokers.time = Shell.NOW;
+        brokers.beat();
+        shell.localStart(rows.key().topicId(), "orders", 0, 30);
+        shell.brokers.groups.commit("billing", orders.topicPartition(), 5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {5, 10, 19})
+    void aGroupBeforeAGapStopsItUntilTheGroupHasReadOn(long offset) {
+        tierAroundAGap();
+        shell.brokers.groups.commit("billing", orders.topicPartition(), offset);
+        long records = shell.brokers.size();
+
+        assertThat(rollback(GAP, "--dry-run", "--output=json").exits(1).values("kind"))
+                .contains("GROUP_BEFORE_GAP");
+        assertThat(assertStopped(rollback(GAP, EMERGENCY))).contains("Let billing read");
+        assertThat(shell.brokers.size()).isEqualTo(records);
+        assertThat(shell.brokers.groups.offset("billing", orders.topicPartition()))
+                .isEqualTo(offset);
+
+        shell.brokers.groups.commit("billing", orders.topicPartition(), 20);
+        rollback(GAP, "--dry-run").exits(0);
+        assertThat(lastLine(rollback(GAP).exits(0))).contains("remove the plugin");
+    }
+
+    @Test
+    void aGroupIsNotToldToReadOnWhileABrokerHasAnOlderPlugin() {
+        brokers.modes.put(3, BrokerHeartbeat.Mode.CATALOGUE);
+        tierAroundAGap();
+
+        assertThat(assertStopped(rollback(GAP))).contains("Give billing auto.offset.reset=none");
+    }
+
+    @Test
+    void aGroupThatIsResetDuringTheRollbackStopsTheSwitch() {
+        tierAroundAGap();
+        shell.brokers.groups.commit("billing", orders.topicPartition(), 20);
+        shell.provider.beforeRecord = next -> {
+            if (next.state() == ClusterState.DRAINING_TO_BRIDGED) {
+                shell.brokers.groups.commit("billing", orders.topicPartition(), 0);
+            }
+        };
+
+        assertThat(assertStopped(rollback(GAP))).contains("back in its earlier state", "Let billing read");
+    }
+
+    /** Once the cluster is bridged, a group that reads on would skip, so that is no longer the advice. */
+    @Test
+    void theRemovalOfThePluginIsNotAdvisedWhileAGroupIsBeforeAGap() {
+        tierAroundAGap();
+        rollback(GAP, "--accept-skipping", "billing").exits(0);
+
+        Result again = rollback().exits(1);
+
+        assertThat(again.nextSteps()).isEmpty();
+        assertThat(again.err()).contains("Give billing auto.offset.reset=none");
+        assertThat(lastLine(rollback("--accept-skipping", "billing").exits(0))).contains("remove the plugin");
+    }
+
+    @Test
+    void aDryRunSaysThatItCannotSeeEveryGroup() {
+        tierAroundAGap();
+        shell.brokers.groups.commit("billing", orders.topicPartition(), 20);
+        shell.brokers.groups.whyIncomplete = Optional.of("an ACL is missing");
+
+        assertThat(rollback(GAP, "--dry-run").exits(1).out().replaceAll("\\s+", " "))
+                .contains("an ACL is missing");
+        rollback(GAP, "--accept-skipping", "*").exits(0);
     }
 
     @Test

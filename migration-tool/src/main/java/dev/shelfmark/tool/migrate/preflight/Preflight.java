@@ -28,11 +28,6 @@ import org.jspecify.annotations.Nullable;
 /** Looks for every obstacle that can be detected before a migration or a rollback begins. Changes nothing. */
 public final class Preflight {
 
-    /** People reach for a rollback when the database is gone, but the rollback needs the catalogue too. */
-    public static final String IF_DATABASE_IS_LOST = "If the database was lost after the cutover, first recover the"
-            + " catalogue, because the metadata topic is out of date (docs/guides/recovery.md#the-database-is-older-or-lost)";
-
-    private static final String CHECK_CONFIG = "Check that --config names the right database or table. " + IF_DATABASE_IS_LOST;
     private static final String STATE = "Run 'shelfmark state' to see the next step";
 
     private final Migration run;
@@ -173,8 +168,8 @@ public final class Preflight {
     }
 
     private static Obstacle unusable(StoreException failure) {
-        String cure = failure instanceof StoreException.SchemaMismatch || failure instanceof StoreException.Unavailable
-                ? CHECK_CONFIG
+        String cure = failure instanceof StoreException.SchemaMismatch
+                ? "Check that --config names the right database or table"
                 : "The command needs the login of the schema's owner (--config), or an administrator's with --create-roles";
         return Obstacle.error(Kind.STORE_UNUSABLE, String.valueOf(failure.getMessage()), cure);
     }
@@ -209,7 +204,7 @@ public final class Preflight {
         return Obstacle.error(
                 Kind.SCHEMA_OUTDATED,
                 "the store's schema is not up to date (pending: " + String.join(", ", schema.pending()) + ")",
-                schema.current() == 0 ? CHECK_CONFIG : "Run 'shelfmark upgrade-schema' once all brokers run this release");
+                "Run 'shelfmark upgrade-schema' first");
     }
 
     private void checkStore() {
@@ -323,7 +318,7 @@ public final class Preflight {
             return Optional.of(Obstacle.error(
                     Kind.WRONG_STATE,
                     "cluster " + run.clusterId + " is not registered in this catalogue",
-                    CHECK_CONFIG));
+                    "Check --config"));
         }
         if (run.registeredByMistake()) {
             return Optional.of(Obstacle.error(

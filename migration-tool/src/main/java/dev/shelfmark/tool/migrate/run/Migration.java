@@ -29,6 +29,10 @@ public final class Migration {
     /** Where the guide explains how to build the catalogue from the bucket instead of the metadata topic. */
     public static final String RECOVERY_GUIDE = "docs/guides/blocked-migration.md#metadata-is-missing";
 
+    /** People reach for a rollback when the database is gone, but the rollback needs the catalogue too. */
+    public static final String IF_DATABASE_IS_LOST = "If the database was lost after the cutover, first recover the"
+            + " catalogue, because the metadata topic is out of date (docs/guides/recovery.md#the-database-is-older-or-lost)";
+
     public final Brokers kafka;
     public final CatalogueStore store;
     public final StoreAdministration administration;

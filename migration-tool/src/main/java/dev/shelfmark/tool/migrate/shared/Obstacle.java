@@ -47,6 +47,7 @@ public record Obstacle(
         CUTOVER_MARKER_FOUND,
         UNREADABLE_RECORDS,
         MISSING_OFFSETS,
+        GROUP_BEFORE_GAP,
         HIDDEN_OFFSETS,
         SECOND_COPIES,
         EXPIRED_ROWS,

@@ -110,7 +110,8 @@ class ReplicaGuardTest extends MigratingCluster {
     void aDryRunOfTheRollbackFailsLikeTheRollbackItself() {
         migrate().exits(0);
 
-        assertThat(rollback("--dry-run", "--output=json").exits(1).values("kind")).contains("LATE_REPLICAS");
+        assertThat(rollback("--dry-run", "--output=json").exits(1).values("kind"))
+                .contains("LATE_REPLICAS");
         rollback("--dry-run", "--accept-late-replicas", late.toString()).exits(0);
 
         shell.brokers.replicas().makeWhole(late, 2);

@@ -63,8 +63,10 @@ record ObjectDeleter(CheckSession session, Bucket bucket, Workers requests) {
             if (status.state() == ClusterState.RECOVERING && cluster.condition() == CatalogueCondition.REPLACED) {
                 throw replaced(id);
             } else if (isBeside && hasUnknownTopics) {
-                throw CommandException.refused("cluster " + id + " is bridged, so the objects of unknown topics may be its"
-                        + " own, and nothing more is deleted. Make a plan without --include " + FindingType.OBJECT_OF_UNKNOWN_TOPIC);
+                throw CommandException.refused(
+                        "cluster " + id + " is bridged, so the objects of unknown topics may be its"
+                                + " own, and nothing more is deleted. Make a plan without --include "
+                                + FindingType.OBJECT_OF_UNKNOWN_TOPIC);
             } else if (status.state() != ClusterState.READY && !isBeside) {
                 throw untrusted(id, "is " + StateMeaning.name(status.state()));
             } else if (status.refusals().isCatalogueRefused()) {
@@ -96,7 +98,8 @@ record ObjectDeleter(CheckSession session, Bucket bucket, Workers requests) {
      */
     void delete(List<Finding> findings, Consumer<Finding> deleted) {
         for (List<Finding> batch : Lists.partition(findings, BATCH)) {
-            Map<String, QuarantineStatus> clusters = requireReadyClusters(session, batch.stream().anyMatch(finding -> finding.kind() == FindingType.OBJECT_OF_UNKNOWN_TOPIC));
+            Map<String, QuarantineStatus> clusters = requireReadyClusters(
+                    session, batch.stream().anyMatch(finding -> finding.kind() == FindingType.OBJECT_OF_UNKNOWN_TOPIC));
             for (Finding finding : batch) {
                 SegmentName name = finding.objects().name();
                 if (clusters.entrySet().stream()

@@ -7,6 +7,7 @@ import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.groups.PassingPlugin;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,6 +33,16 @@ public final class Statuses {
             StoreAdministration store, String clusterId, @Nullable Brokers brokers, Instant now) {
         ClusterStatus stored = ClusterStatus.read(store, clusterId, now);
         return brokers == null ? stored : withKafka(stored, brokers);
+    }
+
+    /** Whether every running broker is known to have a plugin that takes consumers past a gap between two segments. */
+    public static boolean allPassGaps(ClusterStatus status, Brokers brokers) {
+        return status.whyHeartbeatsAreUnknown().isEmpty()
+                && brokersWithout(
+                                brokers.registeredBrokers(),
+                                status.runningBrokers(),
+                                beat -> PassingPlugin.includes(beat.version()))
+                        .isEmpty();
     }
 
     /** Asks Kafka which brokers the cluster has. */

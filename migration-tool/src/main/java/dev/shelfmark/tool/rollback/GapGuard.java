@@ -1,0 +1,71 @@
+package dev.shelfmark.tool.rollback;
+
+import dev.shelfmark.store.cluster.ClusterState.SourceOfTruth;
+import dev.shelfmark.tool.migrate.run.Migration;
+import dev.shelfmark.tool.migrate.shared.Obstacle;
+import dev.shelfmark.tool.support.cli.TopicCopy;
+import dev.shelfmark.tool.support.cluster.Coverage;
+import dev.shelfmark.tool.support.cluster.Statuses;
+import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.failure.ExitCode;
+import dev.shelfmark.tool.support.groups.GroupGuard;
+import dev.shelfmark.tool.support.groups.LostRange;
+import dev.shelfmark.tool.support.groups.Remedy;
+import dev.shelfmark.tool.support.groups.SkipOption;
+import dev.shelfmark.tool.support.kafka.TieredOffsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.TopicIdPartition;
+
+/** Stops a rollback while a group stands before a gap, because Kafka's own manager takes no consumer past one. */
+record GapGuard(Migration run, SkipOption option) {
+
+    /** Fails if a group has yet to pass one of the catalogue's gaps, which the preflight has found. */
+    void requirePassed() {
+        requirePassed(run.acceptedLoss.gaps());
+    }
+
+    /** Fails if a group has yet to pass a gap in the metadata topic. */
+    void requirePassedIn(TopicCopy topic) {
+        // A partition that the operator has accepted may have no leader to ask.
+        Map<TopicIdPartition, TieredOffsets> tiered = run.kafka.tieredOffsets(
+                each -> !run.options.acceptedLate.contains(each.topicPartition().toString()));
+        // Catch up after asking, or a new upload would look like a gap.
+        topic.catchUp();
+        requirePassed(Coverage.gaps(run.kafka, topic.store(), tiered));
+    }
+
+    /** Returns the refusal of {@link #requirePassed()}, for a dry run. */
+    Optional<Obstacle> obstacle() {
+        try {
+            requirePassed();
+            return Optional.empty();
+        } catch (CommandException e) {
+            if (e.exitCode() != ExitCode.REFUSED) {
+                throw e;
+            }
+            List<String> steps = e.steps().isEmpty() ? List.of("Remove that cause, or accept all groups.") : e.steps();
+            return Optional.of(Obstacle.error(Obstacle.Kind.GROUP_BEFORE_GAP, String.valueOf(e.getMessage()), steps));
+        }
+    }
+
+    private void requirePassed(List<Coverage.Gap> gaps) {
+        if (gaps.isEmpty()) {
+            return;
+        }
+        boolean passesNow = run.state.record().state().sourceOfTruth() == SourceOfTruth.CATALOGUE
+                && Statuses.allPassGaps(run.readStatus(), run.kafka);
+        run.progress.line("Kafka's own manager takes no consumer past the gap in " + Coverage.describe(gaps));
+        new GroupGuard(run.kafka.groups(), option, run.progress)
+                .check(Coverage.lostRanges(gaps, run.kafka).stream()
+                        .map(range -> toBePassed(range, passesNow))
+                        .toList());
+    }
+
+    /** We move no group. Advising one to read on is safe only where the brokers take it past the gap today. */
+    private static LostRange toBePassed(LostRange range, boolean passesNow) {
+        boolean canReadOn = range.remedy() == Remedy.READ_ON || (passesNow && range.remedy() == Remedy.UPGRADE);
+        return canReadOn ? range.asReadable() : range.asReadable().whilePaused();
+    }
+}
