@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.replicas;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.MultimapBuilder;
@@ -21,6 +22,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -44,7 +46,10 @@ final class Cure {
     private final CureProgress progress;
     private final NewReplicas newReplicas;
     private final LeaderProofs proofs;
-    private final Set<TopicPartition> unfinished = new HashSet<>();
+
+    /** The last look at each partition that is neither cured nor stopped. */
+    private final Map<TopicPartition, PartitionReplicas> unfinished = new HashMap<>();
+
     private final Set<TopicPartition> withdrawn = new HashSet<>();
     private final List<Setback> setbacks = new ArrayList<>();
 
@@ -62,11 +67,10 @@ final class Cure {
     /** Cures what it can, and reports and returns why it has left the other partitions. */
     List<Setback> run(List<PartitionReplicas> affected, Consumer<List<Setback>> report) {
         partitions.renewSaved();
-        affected.forEach(partition -> unfinished.add(partition.name()));
+        affected.forEach(partition -> unfinished.put(partition.name(), partition));
         while (!unfinished.isEmpty()) {
             context.requireRunning();
-            List<PartitionReplicas> seen = partitions.glance(unfinished);
-            unfinished.retainAll(seen.stream().map(PartitionReplicas::name).collect(Collectors.toSet()));
+            List<PartitionReplicas> seen = look();
             Duration unchanged = progress.observe(seen, affected.size());
             // The brokers need a moment to agree after a change, so a partition can seem blocked without being so.
             boolean areBlocked = unchanged.compareTo(ReplicaSurvey.JOIN_TIME) >= 0
@@ -87,14 +91,23 @@ final class Cure {
         return setbacks;
     }
 
+    private List<PartitionReplicas> look() {
+        List<PartitionReplicas> seen = partitions.glance(unfinished.keySet());
+        Map<TopicPartition, PartitionReplicas> byName = Maps.uniqueIndex(seen, PartitionReplicas::name);
+        List.copyOf(Maps.filterKeys(unfinished, name -> !byName.containsKey(name))
+                        .values())
+                .forEach(partition -> stop(Setback.vanished(partition)));
+        unfinished.putAll(byName);
+        return seen;
+    }
+
     /** After a failed attempt with a spare broker, a partition may be as it was, and then needs no saved assignment. */
     private void forgetUndoneAttempts() {
         if (!withdrawn.isEmpty() && ticker.sleep(PAUSE)) {
             partitions.forget(partitions.glance(withdrawn).stream()
                     .filter(partition ->
                             partition.replicas().equals(partition.saved().replicas())
-                                    && partition.replicas().stream()
-                                            .noneMatch(partition.saved().moved()::contains))
+                                    && partition.saved().replaced().isEmpty())
                     .map(PartitionReplicas::name)
                     .toList());
         }
@@ -107,10 +120,10 @@ final class Cure {
     }
 
     private void pass(List<PartitionReplicas> seen) {
-        ListMultimap<Need, PartitionReplicas> steps =
-                MultimapBuilder.enumKeys(Need.class).arrayListValues().build();
+        ListMultimap<CureStep, PartitionReplicas> steps =
+                MultimapBuilder.enumKeys(CureStep.class).arrayListValues().build();
         List<PartitionReplicas> unproven = new ArrayList<>();
-        for (PartitionReplicas partition : seen) {
+        for (PartitionReplicas partition : Iterables.filter(seen, partitions::isCurrent)) {
             List<Integer> joining = newReplicas.joining(partition);
             List<Integer> failed = joining.stream()
                     .filter(broker ->
@@ -120,15 +133,15 @@ final class Cure {
                 withdraw(partition, failed);
             } else if (proofs.isDue(partition)) {
                 unproven.add(partition);
-            } else if (joining.isEmpty() || partition.need() == Need.ELECTION) {
+            } else if (joining.isEmpty() || partition.need() == CureStep.ELECTION) {
                 steps.put(partition.need(), partition);
             }
         }
-        steps.get(Need.ADDING_BACK).retainAll(withoutOldLogs(steps.get(Need.ADDING_BACK)));
-        for (Need need : steps.keySet()) {
-            if (need == Need.NOTHING) {
+        steps.get(CureStep.ADDING_BACK).retainAll(withoutOldLogs(steps.get(CureStep.ADDING_BACK)));
+        for (CureStep need : steps.keySet()) {
+            if (need == CureStep.NOTHING) {
                 finish(steps.get(need));
-            } else if (need != Need.CATCHING_UP && !need.isLeftToOperator()) {
+            } else if (need.reassigns()) {
                 take(need, steps.get(need));
             }
         }
@@ -151,35 +164,48 @@ final class Cure {
                 .collect(Collectors.toSet());
     }
 
-    private void take(Need step, List<PartitionReplicas> all) {
+    private void take(CureStep step, List<PartitionReplicas> all) {
         Map<TopicPartition, SavedAssignment> entries = new HashMap<>();
         Map<TopicPartition, List<Integer>> targets = new HashMap<>();
         for (PartitionReplicas partition : all) {
             Set<Integer> before = Set.copyOf(partition.replicas());
-            Set<Integer> after = Set.copyOf(partition.target());
+            Set<Integer> after = Set.copyOf(partition.target(step));
             SavedAssignment saved = partition.saved().moving(Sets.symmetricDifference(before, after));
             // A late leader can give up records at any step, and looks whole afterwards.
             boolean isLedLate = partition.is(Kind.LATE, partition.leader());
             entries.put(
                     partition.name(),
                     isLedLate && saved.unservedStart() < 0 ? saved.withUnservedStart(partition.start()) : saved);
-            targets.put(partition.name(), partition.target());
+            targets.put(partition.name(), partition.target(step));
             Sets.difference(after, before).forEach(broker -> newReplicas.watch(new Replica(partition.name(), broker)));
         }
-        partitions.save(entries);
-        reassigner.reassign(targets);
-        if (step == Need.ELECTION) {
+        stopRefused(partitions.save(entries));
+        targets.keySet().retainAll(unfinished.keySet());
+        stopRefused(partitions.reassign(targets));
+        targets.keySet().retainAll(unfinished.keySet());
+        if (step == CureStep.ELECTION) {
             reassigner.electPreferredLeaders(targets.keySet());
         }
-        progress.announce(step, all);
+        progress.announce(
+                step,
+                all.stream()
+                        .filter(partition -> targets.containsKey(partition.name()))
+                        .toList());
+    }
+
+    private void stopRefused(Map<TopicPartition, String> refusals) {
+        refusals.forEach((name, why) -> stop(Setback.refused(Objects.requireNonNull(unfinished.get(name)), why)));
     }
 
     /** Left alone, a stalled replica would soon catch up as a late one. */
     private void withdraw(PartitionReplicas partition, List<Integer> failed) {
-        if (partition.reassignment().adding().isEmpty()) {
-            reassigner.reassign(Map.of(partition.name(), partition.replicasThat(broker -> !failed.contains(broker))));
-        } else {
-            reassigner.cancel(partition.name());
+        Map<TopicPartition, String> refusal = partition.reassignment().adding().isEmpty()
+                ? reassigner.reassign(
+                        Map.of(partition.name(), partition.replicasThat(broker -> !failed.contains(broker))))
+                : reassigner.cancel(partition.name());
+        if (!refusal.isEmpty()) {
+            stopRefused(refusal);
+            return;
         }
         if (partition.hasNoWholeReplica() && partition.saved().unservedStart() == partition.start()) {
             // The operator is about to move the start on our advice.
@@ -193,7 +219,7 @@ final class Cure {
         List<TopicPartition> names = cured.stream().map(PartitionReplicas::name).toList();
         partitions.forget(names);
         names.forEach(unfinished::remove);
-        progress.announce(Need.NOTHING, cured);
+        progress.announce(CureStep.NOTHING, cured);
     }
 
     private void prove(List<PartitionReplicas> unproven) {

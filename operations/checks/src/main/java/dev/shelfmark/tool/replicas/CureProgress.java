@@ -50,7 +50,7 @@ final class CureProgress {
             if (states.add(stateOf(partition))) {
                 advanced();
             }
-            if (partition.need() == Need.CATCHING_UP) {
+            if (partition.need() == CureStep.CATCHING_UP) {
                 TopicPartition name = partition.name();
                 partition
                         .reassignment()
@@ -92,7 +92,7 @@ final class CureProgress {
     }
 
     /** Says that a step was taken, unless it was only repeated because the brokers had not shown its result yet. */
-    void announce(Need step, List<PartitionReplicas> partitions) {
+    void announce(CureStep step, List<PartitionReplicas> partitions) {
         List<TopicPartition> names = partitions.stream()
                 .filter(partition -> announced.add(stateOf(partition)))
                 .map(PartitionReplicas::name)

@@ -31,11 +31,11 @@ final class LeaderProofs {
     }
 
     boolean isDue(PartitionReplicas partition) {
-        Need need = partition.need();
-        return need != Need.ELECTION
+        CureStep need = partition.need();
+        return need != CureStep.ELECTION
                 && partition.canLead(partition.leader())
                 && (partition.saved().unservedStart() >= 0
-                        || (need == Need.REMOVAL && !proven.contains(leaderOf(partition))));
+                        || (need == CureStep.REMOVAL && !proven.contains(leaderOf(partition))));
     }
 
     /** Returns why the cure of the partition must stop; empty if the leader has passed, or gets another attempt. */

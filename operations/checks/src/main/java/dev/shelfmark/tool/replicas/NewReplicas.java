@@ -38,7 +38,7 @@ final class NewReplicas {
                 if (joins.remove(replica) != null) {
                     busy.put(broker, Deadline.in(STALL, ticker));
                 }
-            } else if (partition.need() == Need.CATCHING_UP
+            } else if (partition.need() == CureStep.CATCHING_UP
                     && partition.reassignment().adding().contains(broker)) {
                 // An earlier run may have added it.
                 watch(replica);

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.replicas;
 
+import com.google.common.collect.Sets;
 import dev.shelfmark.tool.support.cluster.ReplicaState;
 import dev.shelfmark.tool.support.cluster.ReplicaState.Kind;
 import dev.shelfmark.tool.support.cluster.ReplicaSurvey;
@@ -9,16 +10,17 @@ import dev.shelfmark.tool.support.kafka.Replica;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
  * One look at a partition, and the rules that decide its next step. A replica is removed only if it is late, a whole one
- * leads, and all that remain are in sync.
+ * leads, all that remain are in sync, and it can return without being electable while it is empty.
  *
  * @param saved the current assignment, if the cure has not changed the partition yet
- * @param running the brokers that run, with the best spare first
+ * @param running the brokers that run and answer, with the best spare first
  */
 record PartitionReplicas(
         TopicPartition name,
@@ -26,7 +28,8 @@ record PartitionReplicas(
         Reassignment reassignment,
         SavedAssignment saved,
         long minInSync,
-        List<Integer> running) {
+        List<Integer> running,
+        Set<Integer> cordoned) {
 
     Assignment assignment() {
         return survey.assignment(name);
@@ -57,6 +60,11 @@ record PartitionReplicas(
         return assignment().inSync().contains(broker);
     }
 
+    /** Kafka remembers an eligible leader even across its removal, and would take its new, empty log for complete. */
+    private boolean isEligible(int broker) {
+        return assignment().eligible().contains(broker);
+    }
+
     /** An empty replica can be in sync only if the whole log is empty. */
     boolean canLead(int broker) {
         return isInSync(broker) && (is(Kind.WHOLE, broker) || is(Kind.EMPTY, broker));
@@ -77,27 +85,81 @@ record PartitionReplicas(
                 .toList();
     }
 
-    Need need() {
+    /** The brokers that hold a replica or are to get theirs back, and that pass the test. */
+    List<Integer> brokersThat(Predicate<Integer> test) {
+        return with(removed()).stream().filter(test).sorted().toList();
+    }
+
+    boolean isDown(int broker) {
+        return !running.contains(broker);
+    }
+
+    CureStep need() {
+        CureStep step = needWithoutCordons();
+        List<Integer> named = step == CureStep.REMOVAL ? replicas() : target(step);
+        return step.reassigns() && named.stream().anyMatch(cordoned::contains) ? CureStep.UNCORDONING : step;
+    }
+
+    private CureStep needWithoutCordons() {
+        if (isDown(leader())) {
+            return CureStep.OTHER_REPLICAS;
+        }
         if (!saved.moved().containsAll(reassignment.adding()) || !saved.moved().containsAll(reassignment.removing())) {
-            return isMovingOntoALateReplica() ? Need.CANCELLATION : Need.END_OF_REASSIGNMENT;
+            return isMovingOntoALateReplica() ? CureStep.CANCELLATION : waiting(CureStep.END_OF_REASSIGNMENT);
         }
         if (isBadlyLed() && reassignment.removing().isEmpty()) {
-            return Need.ELECTION;
+            return CureStep.ELECTION;
         }
-        if (!reassignment.equals(Reassignment.NONE)) {
-            return Need.CATCHING_UP;
+        if (isMoving()) {
+            return waiting(CureStep.CATCHING_UP);
         }
         if (!removed().isEmpty()) {
-            return running.containsAll(removed()) ? Need.ADDING_BACK : Need.OTHER_REPLICAS;
+            return needOfRemovedReplicas();
         }
         return late().isEmpty() ? needWithoutLateReplicas() : needOfLateReplicas();
     }
 
-    /** A late replica that was there before is as dangerous as a new one, if it stays while others go. */
+    /** Waiting is of no use if the reassignment lacks only a broker that is down. */
+    private CureStep waiting(CureStep step) {
+        boolean isStuck = replicas().stream()
+                        .anyMatch(broker ->
+                                isDown(broker) && !reassignment.removing().contains(broker))
+                && reassignment.adding().stream().allMatch(broker -> isInSync(broker) || isDown(broker));
+        return isStuck ? CureStep.OTHER_REPLICAS : step;
+    }
+
+    /** Kafka 3.9 does not finish a reassignment while any replica is out of sync, even if the new ones have joined. */
+    private boolean isMoving() {
+        boolean hasJoined = reassignment.removing().isEmpty()
+                && reassignment.adding().stream().allMatch(this::canLead)
+                && !assignment().inSync().containsAll(replicas());
+        return !reassignment.equals(Reassignment.NONE) && !hasJoined;
+    }
+
+    /**
+     * A late replica that was there before is as dangerous as a new one, if it stays while others go. However, a whole
+     * leader can spare a broker that is down.
+     */
     private boolean isMovingOntoALateReplica() {
         List<Integer> late = late();
-        return late.stream().anyMatch(reassignment.adding()::contains)
-                || (!reassignment.removing().containsAll(late) && !late.containsAll(reassignment.removing()));
+        boolean removesWholeOne = reassignment.removing().stream()
+                .anyMatch(broker -> !late.contains(broker) && !(isDown(broker) && canLead(leader())));
+        // Kafka refuses a cancellation that would leave no replica in sync.
+        return !reassignment.adding().containsAll(assignment().inSync())
+                && (late.stream().anyMatch(reassignment.adding()::contains)
+                        || (removesWholeOne && !reassignment.removing().containsAll(late)));
+    }
+
+    private CureStep needOfRemovedReplicas() {
+        if (removed().stream().allMatch(this::isDown)) {
+            return CureStep.OTHER_REPLICAS;
+        }
+        // Kafka forgets the eligible leaders as soon as enough replicas are in sync.
+        return nextToReturn().isPresent() ? CureStep.ADDING_BACK : borrowing();
+    }
+
+    private CureStep borrowing() {
+        return spare().isPresent() ? CureStep.SPARE_REPLICA : CureStep.ANOTHER_BROKER;
     }
 
     private boolean isBadlyLed() {
@@ -105,29 +167,24 @@ record PartitionReplicas(
                 && replicas().stream().anyMatch(this::canLead);
     }
 
-    private Need needWithoutLateReplicas() {
+    private CureStep needWithoutLateReplicas() {
         if (!saved.replicas().stream().allMatch(this::canLead)) {
-            return Need.OTHER_REPLICAS;
+            return CureStep.OTHER_REPLICAS;
         }
-        return replicas().equals(saved.replicas()) ? Need.NOTHING : Need.ORIGINAL_ORDER;
+        return replicas().equals(saved.replicas()) ? CureStep.NOTHING : CureStep.ORIGINAL_ORDER;
     }
 
-    private Need needOfLateReplicas() {
+    private CureStep needOfLateReplicas() {
         if (hasNoWholeReplica()) {
             boolean hasSpare = replicas().size() > saved.replicas().size();
-            return spare().isPresent() && !hasSpare ? Need.ADDITIONAL_REPLICA : Need.GIVING_UP;
+            return spare().isPresent() && !hasSpare ? CureStep.ADDITIONAL_REPLICA : CureStep.GIVING_UP;
         }
         if (!canLead(leader()) || !awaited().isEmpty()) {
-            return Need.OTHER_REPLICAS;
+            return CureStep.OTHER_REPLICAS;
         }
-        if (!isShortOfReplicas()) {
-            return Need.REMOVAL;
-        }
-        if (spare().isPresent()) {
-            return Need.SPARE_REPLICA;
-        }
-        // Producers lose nothing with a replica that is out of sync.
-        return nextToRemove().stream().anyMatch(this::isInSync) ? Need.ANOTHER_BROKER : Need.REMOVAL;
+        // Without a spare, a replica that cannot be elected may still go, because producers lose nothing with it.
+        boolean isElectable = nextToRemove().stream().anyMatch(broker -> isInSync(broker) || isEligible(broker));
+        return isShortOfReplicas() && (isElectable || spare().isPresent()) ? borrowing() : CureStep.REMOVAL;
     }
 
     boolean hasNoWholeReplica() {
@@ -140,19 +197,18 @@ record PartitionReplicas(
                 < Math.min(minInSync, saved.replicas().size());
     }
 
-    /** Whether fewer than {@code min.insync.replicas} would be in sync without a replica that is in sync now. */
+    /** Whether the replica is one of the last {@code min.insync.replicas} that have been in sync. */
     boolean isNeededByProducers(int broker) {
-        return isInSync(broker)
-                && assignment().inSync().size()
-                        <= Math.min(minInSync, saved.replicas().size());
+        return isEligible(broker)
+                || (isInSync(broker)
+                        && assignment().inSync().size()
+                                <= Math.min(minInSync, saved.replicas().size()));
     }
 
     /** The replicas that must be examined and in sync before the cure can go on. */
     List<Integer> awaited() {
-        return Stream.concat(
-                        replicasThat(broker -> !canLead(broker) && !is(Kind.LATE, broker)).stream(),
-                        removed().stream().filter(broker -> !running.contains(broker)))
-                .toList();
+        return brokersThat(broker ->
+                isDown(broker) || (replicas().contains(broker) && !canLead(broker) && !is(Kind.LATE, broker)));
     }
 
     /** Replicas that are in sync go one at a time, so that new records lack only one copy. */
@@ -161,16 +217,40 @@ record PartitionReplicas(
         return stalled.isEmpty() ? late().stream().limit(1).toList() : stalled;
     }
 
-    Optional<Integer> spare() {
-        return running.stream()
-                .filter(broker ->
-                        !replicas().contains(broker) && !saved.replicas().contains(broker))
+    /** One at a time, because the cancellation of a stalled join removes all replicas that are being added. */
+    private Optional<Integer> nextToReturn() {
+        return removed().stream()
+                .filter(broker -> !isDown(broker) && !isEligible(broker))
                 .findFirst();
     }
 
-    /** Returns the replicas with which the next step leaves the partition. */
-    List<Integer> target() {
-        return switch (need()) {
+    Optional<Integer> spare() {
+        return candidates().filter(broker -> !saved.replicas().contains(broker)).findFirst();
+    }
+
+    private Stream<Integer> candidates() {
+        return running.stream()
+                .filter(broker -> !replicas().contains(broker) && !cordoned.contains(broker) && !isEligible(broker));
+    }
+
+    /**
+     * The replicas that we advise if the brokers that are down are gone for good. A stalled replica goes too, because
+     * the reassignment would wait for it, and only a whole leader can be trusted to start new ones.
+     */
+    List<Integer> withoutDownBrokers() {
+        List<Integer> kept = target(CureStep.ELECTION).stream()
+                .filter(broker -> !isDown(broker) && (isInSync(broker) || !is(Kind.LATE, broker)))
+                .toList();
+        // During somebody else's reassignment, the list also holds the replicas that are leaving.
+        int wanted = saved.replicas().size()
+                - Sets.difference(reassignment.removing(), saved.moved()).size();
+        int missing = canLead(leader()) ? Math.max(0, wanted - kept.size()) : 0;
+        return Stream.concat(kept.stream(), candidates().limit(missing)).toList();
+    }
+
+    /** Returns the replicas with which a step leaves the partition. */
+    List<Integer> target(CureStep step) {
+        return switch (step) {
             // A leader that is whole stays, and the late replicas go last, so that Kafka turns to them last.
             case ELECTION ->
                 replicas().stream()
@@ -179,8 +259,7 @@ record PartitionReplicas(
                                 .thenComparing(broker -> broker != leader()))
                         .toList();
             case SPARE_REPLICA, ADDITIONAL_REPLICA -> with(spare().stream().toList());
-            // One at a time, because the cancellation of a stalled join removes all replicas that are being added.
-            case ADDING_BACK -> with(removed().subList(0, 1));
+            case ADDING_BACK -> with(nextToReturn().stream().toList());
             case REMOVAL -> replicasThat(broker -> !nextToRemove().contains(broker));
             case ORIGINAL_ORDER -> saved.replicas();
             default -> replicas();

@@ -3,6 +3,7 @@ package dev.shelfmark.tool.replicas;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
+import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.tool.support.cluster.ReplicaSurvey;
 import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.kafka.Assignment;
@@ -36,6 +37,10 @@ final class Partitions {
     /** The brokers of the late replicas. Such a broker is the worst spare, because it may still lack the bucket. */
     private final Multiset<Integer> suspects = HashMultiset.create();
 
+    /** The list that we have last asked for, and until when a broker may still show an earlier one. */
+    private record Request(List<Integer> replicas, Deadline shownBy) {}
+
+    private final Map<TopicPartition, Request> requests = new HashMap<>();
     private int surveyed;
 
     Partitions(Brokers brokers, Map<String, TopicInfo> topics, Messages messages) {
@@ -77,8 +82,9 @@ final class Partitions {
             return List.of();
         }
         Map<TopicPartition, Reassignment> reassignments = reassigner.reassignments();
-        Set<Integer> running =
-                Maps.filterValues(brokers.registeredBrokers(), active -> active).keySet();
+        Map<Integer, Boolean> cordons = reassigner.cordons();
+        Set<Integer> cordoned =
+                Maps.filterValues(cordons, isCordoned -> isCordoned).keySet();
         return survey.partitions().stream()
                 .filter(partitions::contains)
                 .sorted(Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition))
@@ -88,7 +94,8 @@ final class Partitions {
                         reassignments.getOrDefault(name, Reassignment.NONE),
                         savedOrCurrent(name, survey.assignment(name)),
                         Objects.requireNonNull(topics.get(name.topic())).minInSyncReplicas(),
-                        bestSpareFirst(running, name)))
+                        bestSpareFirst(cordons.keySet(), name),
+                        cordoned))
                 .toList();
     }
 
@@ -123,12 +130,28 @@ final class Partitions {
         reassigner.putNotes(Maps.transformValues(saved, SavedAssignment::note));
     }
 
-    /** Call this before the changes that the entries describe. */
-    void save(Map<TopicPartition, SavedAssignment> entries) {
+    /** Call this before the changes that the entries describe, and skip those for which it returns Kafka's refusal. */
+    Map<TopicPartition, String> save(Map<TopicPartition, SavedAssignment> entries) {
         Map<TopicPartition, SavedAssignment> changed = Map.copyOf(
                 Maps.filterEntries(entries, entry -> !entry.getValue().equals(saved.get(entry.getKey()))));
-        reassigner.putNotes(Maps.transformValues(changed, SavedAssignment::note));
-        saved.putAll(changed);
+        Map<TopicPartition, String> refusals =
+                reassigner.putNotes(Maps.transformValues(changed, SavedAssignment::note));
+        saved.putAll(Maps.filterKeys(changed, partition -> !refusals.containsKey(partition)));
+        return refusals;
+    }
+
+    Map<TopicPartition, String> reassign(Map<TopicPartition, List<Integer>> targets) {
+        Map<TopicPartition, String> refusals = reassigner.reassign(targets);
+        Deadline shownBy =
+                Deadline.in(ReplicaSurvey.JOIN_TIME, brokers.replicas().ticker());
+        targets.forEach((partition, target) -> requests.put(partition, new Request(target, shownBy)));
+        return refusals;
+    }
+
+    /** Any broker may answer a look, and a step that is based on a list from before our last change would undo it. */
+    boolean isCurrent(PartitionReplicas look) {
+        Request last = requests.get(look.name());
+        return last == null || last.shownBy().passed() || last.replicas().equals(look.replicas());
     }
 
     void forget(Collection<TopicPartition> partitions) {

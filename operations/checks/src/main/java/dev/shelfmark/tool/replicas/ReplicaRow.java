@@ -50,20 +50,20 @@ record ReplicaRow(PartitionReplicas partition, int broker) {
     }
 
     private String plan() {
-        Need need = partition.need();
+        CureStep need = partition.need();
         if (need.isLeftToOperator()) {
             return "none, because " + Setback.of(partition).cause();
         }
         List<String> steps = new ArrayList<>();
-        if (need == Need.ELECTION) {
-            int leader = partition.target().get(0);
+        if (need == CureStep.ELECTION) {
+            int leader = partition.target(need).get(0);
             steps.add((leader == partition.leader() ? "prefer" : "elect") + " broker " + leader);
-        } else if (need == Need.ADDITIONAL_REPLICA) {
+        } else if (need == CureStep.ADDITIONAL_REPLICA) {
             steps.add("try for a whole replica on broker " + partition.spare().orElseThrow() + ", and elect it");
         }
         if (partition.is(Kind.LATE, broker)) {
             steps.add("read offset " + partition.start() + " from the whole leader");
-            if (need != Need.ADDITIONAL_REPLICA && partition.isShortOfReplicas()) {
+            if (need != CureStep.ADDITIONAL_REPLICA && partition.isShortOfReplicas()) {
                 steps.add(
                         partition.spare().map(spare -> "borrow broker " + spare).orElse("find no spare broker"));
             }

@@ -141,7 +141,7 @@ public final class ReplicasCommand implements Callable<Integer> {
             return true;
         }
         if (!cure) {
-            progress.next("restart no broker while a replica is late, and add --cure to see how to replace it");
+            progress.next(nextAfterList(affected));
             return false;
         }
         if (!confirmation.isGiven()) {
@@ -156,6 +156,20 @@ public final class ReplicasCommand implements Callable<Integer> {
             return false;
         }
         return cure(new Cure(kafka.replicas(), partitions, context, progress), affected, kafka, progress);
+    }
+
+    private static String nextAfterList(List<PartitionReplicas> affected) {
+        if (affected.stream().anyMatch(partition -> !partition.late().isEmpty())) {
+            return "restart no running broker while a replica is late, and add --cure to see how to replace it";
+        }
+        List<Integer> down = affected.stream()
+                .flatMap(partition -> partition.brokersThat(partition::isDown).stream())
+                .distinct()
+                .toList();
+        return down.isEmpty()
+                ? "add --cure to see what is left to do"
+                : "start " + Setback.brokers(down)
+                        + ", or add --cure to see how to reassign the replicas of a broker that is gone for good";
     }
 
     private Map<String, TopicInfo> selectedTopics(Brokers kafka) {
@@ -188,20 +202,8 @@ public final class ReplicasCommand implements Callable<Integer> {
         }
     }
 
-    private List<String> cancellation(List<Setback> setbacks) {
-        List<PartitionReplicas> endangered = setbacks.stream()
-                .map(Setback::partition)
-                .filter(ReplicasCommand::isEndangered)
-                .toList();
-        return List.of(
-                "Pause the tool that started the reassignment, and cancel it at once with both commands:\n"
-                        + commands.cancelReassignments(endangered),
-                "Do not repeat the reassignment until all of its brokers can read the bucket, and no replica is late.",
-                Setback.AGAIN);
-    }
-
     private static boolean isEndangered(PartitionReplicas partition) {
-        return partition.need() == Need.CANCELLATION;
+        return partition.need() == CureStep.CANCELLATION;
     }
 
     private boolean cure(Cure cure, List<PartitionReplicas> affected, Brokers kafka, ProgressDisplay progress) {
@@ -235,13 +237,10 @@ public final class ReplicasCommand implements Callable<Integer> {
         MessageWriter err = new MessageWriter(spec.commandLine().getErr());
         GivingUp givingUp = new GivingUp(kafka.replicas(), commands);
         Map<List<String>, List<Setback>> bySteps = new LinkedHashMap<>();
-        List<String> cancellation = cancellation(setbacks);
         int givenUp = 0;
         for (Setback setback : setbacks) {
             List<String> steps = setback.steps();
-            if (isEndangered(setback.partition())) {
-                steps = cancellation;
-            } else if (steps.isEmpty()) {
+            if (steps.isEmpty()) {
                 steps = givenUp++ < MOST_GIVEN_UP
                         ? givingUp.steps(setback.partition())
                         : List.of("Run the cure for these partitions alone, with --topic and --partition.");
@@ -256,7 +255,17 @@ public final class ReplicasCommand implements Callable<Integer> {
             if (same.size() > MOST_NAMED) {
                 err.line("the same steps apply to " + Formats.count((long) same.size() - MOST_NAMED, "more partition"));
             }
-            err.steps(steps);
+            List<String> shown = new ArrayList<>(steps);
+            var lines = same.get(0).commands();
+            if (lines != null) {
+                shown.set(
+                        0,
+                        steps.get(0) + "\n"
+                                + lines.apply(
+                                        commands,
+                                        same.stream().map(Setback::partition).toList()));
+            }
+            err.steps(shown);
         });
     }
 }

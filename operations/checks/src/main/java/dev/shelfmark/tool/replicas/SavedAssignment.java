@@ -61,6 +61,11 @@ record SavedAssignment(String topicId, List<Integer> replicas, Set<Integer> move
                 && moved.containsAll(Sets.symmetricDifference(Set.copyOf(replicas), Set.copyOf(now.replicas())));
     }
 
+    /** The brokers whose replicas the cure has begun to replace. */
+    Set<Integer> replaced() {
+        return Sets.intersection(moved, Set.copyOf(replicas));
+    }
+
     SavedAssignment moving(Collection<Integer> brokers) {
         Set<Integer> all = new TreeSet<>(moved);
         all.addAll(brokers);

@@ -3,18 +3,30 @@ package dev.shelfmark.tool.replicas;
 import dev.shelfmark.tool.support.cluster.ReplicaState.Kind;
 import dev.shelfmark.tool.support.console.Formats;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Why the cure cannot finish a partition.
  *
  * @param steps what the operator can do. Partitions with the same steps are reported together
+ * @param commands makes the command lines of the first step, for all those partitions
  */
-record Setback(PartitionReplicas partition, String cause, List<String> steps) {
+record Setback(
+        PartitionReplicas partition,
+        String cause,
+        List<String> steps,
+        @Nullable BiFunction<ToolCommands, List<PartitionReplicas>, String> commands) {
 
     static final String AGAIN = "Run the cure again.";
 
-    /** Describes a need that is {@linkplain Need#isLeftToOperator left to the operator}. */
+    Setback(PartitionReplicas partition, String cause, List<String> steps) {
+        this(partition, cause, steps, null);
+    }
+
+    /** Describes a step that is {@linkplain CureStep#isLeftToOperator left to the operator}. */
     static Setback of(PartitionReplicas partition) {
         return switch (partition.need()) {
             case CANCELLATION ->
@@ -22,7 +34,13 @@ record Setback(PartitionReplicas partition, String cause, List<String> steps) {
                         partition,
                         "a reassignment is moving it onto a late replica, and may remove the whole ones when it"
                                 + " finishes",
-                        List.of());
+                        List.of(
+                                "Pause the tool that started the reassignment, and cancel it at once with both commands:",
+                                "Do not repeat the reassignment until all of its brokers can read the bucket, and no"
+                                        + " replica is late.",
+                                AGAIN),
+                        ToolCommands::cancelReassignments);
+            case UNCORDONING -> cordoned(partition);
             case END_OF_REASSIGNMENT ->
                 new Setback(
                         partition,
@@ -31,35 +49,84 @@ record Setback(PartitionReplicas partition, String cause, List<String> steps) {
             case ANOTHER_BROKER ->
                 new Setback(
                         partition,
-                        "fewer than min.insync.replicas would remain, and no other broker is running",
+                        "fewer than min.insync.replicas would remain, and no other broker can take a replica",
                         List.of(
-                                "Start another broker, or lower the topic's min.insync.replicas if its owners accept"
-                                        + " the risk.",
+                                "Start or uncordon another broker, or lower the topic's min.insync.replicas if its"
+                                        + " owners accept the risk.",
                                 AGAIN));
-            case GIVING_UP -> allLate(partition);
+            // Its steps need offsets that only reading can find, so GivingUp adds them.
+            case GIVING_UP -> new Setback(partition, "no replica is whole", List.of());
             default ->
-                new Setback(
-                        partition,
-                        partition.awaited().stream()
-                                .map(broker -> whyAwaited(partition, broker))
-                                .collect(Collectors.joining(", and ")),
-                        List.of("Bring those replicas back in sync.", AGAIN));
+                down(partition)
+                        .orElseGet(() -> new Setback(
+                                partition,
+                                partition.awaited().stream()
+                                        .map(broker -> whyAwaited(partition, broker))
+                                        .collect(Collectors.joining(", and ")),
+                                List.of("Bring those replicas back in sync.", AGAIN)));
         };
     }
 
     private static String whyAwaited(PartitionReplicas partition, int broker) {
-        if (partition.removed().contains(broker)) {
-            return "broker " + broker + " is down, so its replica cannot be added back";
-        }
         return partition.is(Kind.UNEXAMINED, broker)
                 ? "broker " + broker + " was not examined, because "
                         + partition.state(broker).why()
                 : "broker " + broker + " is out of sync";
     }
 
-    /** Its steps need offsets that only reading can find, so {@link GivingUp} adds them. */
-    static Setback allLate(PartitionReplicas partition) {
-        return new Setback(partition, "no replica is whole", List.of());
+    /** Only the operator can know whether a broker will return. */
+    private static Optional<Setback> down(PartitionReplicas partition) {
+        List<Integer> down = partition.brokersThat(partition::isDown);
+        if (down.isEmpty()) {
+            return Optional.empty();
+        }
+        String cause = brokersAre(down) + " down or not answering";
+        String start = "Start " + brokers(down) + ". If that is impossible for good, ";
+        if (partition.is(Kind.UNEXAMINED, partition.leader())) {
+            String loss =
+                    "and no replica that is in sync remains, an unclean election with kafka-leader-election.sh gives"
+                            + " up the newest records. Without any replica, follow docs/guides/restore.md.";
+            return Optional.of(new Setback(partition, cause + ", and no leader answers", List.of(start + loss, AGAIN)));
+        }
+        if (partition.withoutDownBrokers().stream().anyMatch(partition.cordoned()::contains)) {
+            return Optional.of(cordoned(partition));
+        }
+        return Optional.of(new Setback(
+                partition,
+                cause
+                        + (partition.replicasThat(partition::canLead).isEmpty()
+                                ? ", and may hold the only whole replica"
+                                : ""),
+                List.of(
+                        start + "reassign the replicas, for example with:",
+                        "Run the cure again. Afterwards, add replicas to each partition whose list has become shorter."),
+                ToolCommands::replaceDownBrokers));
+    }
+
+    private static Setback cordoned(PartitionReplicas partition) {
+        return new Setback(
+                partition,
+                brokersAre(partition.brokersThat(partition.cordoned()::contains))
+                        + " cordoned, so Kafka refuses the reassignments that the partition needs",
+                List.of("Lift the cordon until the cure has finished:", AGAIN),
+                ToolCommands::uncordon);
+    }
+
+    static String brokers(List<Integer> ids) {
+        return (ids.size() == 1 ? "broker " : "brokers ") + Formats.some(ids, ids.size());
+    }
+
+    private static String brokersAre(List<Integer> ids) {
+        return brokers(ids) + (ids.size() == 1 ? " is" : " are");
+    }
+
+    /** Among the brokers that are down, the controller refuses those that are cordoned or no longer registered. */
+    static Setback refused(PartitionReplicas partition, String why) {
+        return down(partition).orElseGet(() -> new Setback(partition, why, List.of("Remove that cause.", AGAIN)));
+    }
+
+    static Setback vanished(PartitionReplicas partition) {
+        return new Setback(partition, "the brokers say that its topic was deleted", List.of(AGAIN));
     }
 
     static Setback movedStart(PartitionReplicas partition) {
@@ -119,7 +186,8 @@ record Setback(PartitionReplicas partition, String cause, List<String> steps) {
                 "it still needs " + partition.need().label() + ", but nothing has changed for "
                         + Formats.duration(Cure.STANDSTILL.toMillis()),
                 List.of(
-                        "Look at the logs of its brokers and of the controller, and at any replication throttle.",
+                        "Look at the logs of its brokers and of the controller, and at any replication throttle. Cancel"
+                                + " a reassignment that cannot finish.",
                         AGAIN));
     }
 }

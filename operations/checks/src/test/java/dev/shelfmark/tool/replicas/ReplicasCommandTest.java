@@ -228,6 +228,22 @@ final class ReplicasCommandTest {
         assertThat(replicasOf(ORDERS)).containsExactly(2, 1, 3);
     }
 
+    /** From Kafka 4.4.1, a replica that cannot read the bucket leaves its log untouched. */
+    @Test
+    void aNewReplicaThatStaysEmptyIsRemovedAgain() {
+        replicas.makeLate(ORDERS, 2);
+        kafka.stalling.add(2);
+        replicas.onPause = () -> {
+            if (!kafka.reassignments().isEmpty()) {
+                replicas.logs.put(new Replica(ORDERS, 2), Log.EMPTY);
+            }
+        };
+
+        assertThat(cure().exits(1).err()).contains("the new replica on broker 2 has not begun to join");
+
+        assertThat(replicasOf(ORDERS)).containsExactly(1, 3);
+    }
+
     @Test
     void aNewReplicaThatCatchesUpLateIsNotReplacedForEver() {
         replicas.makeLate(ORDERS, 2);
@@ -358,7 +374,7 @@ final class ReplicasCommandTest {
         replicas.makeLate(ORDERS, 2);
         replicas.silent.add(1);
 
-        assertThat(cure().exits(1).err()).contains("broker 1 was not examined, because broker 1 does not answer");
+        assertThat(cure().exits(1).err()).contains("broker 1 is down or not answering");
 
         assertThat(replicasOf(ORDERS)).containsExactly(3, 1, 2);
     }
@@ -468,6 +484,166 @@ final class ReplicasCommandTest {
         replicas.logs.put(new Replica(ORDERS, 2), new Log(300, true, 1_000));
 
         cure().exits(0);
+    }
+
+    /** The second partition needs a spare, for which broker 3 would be the first choice. */
+    @ParameterizedTest(name = "broker {0} is late")
+    @CsvSource({"2", "3"})
+    void aPartitionOnACordonedBrokerKeepsItsReplicasAndHoldsUpNoOther(int late) {
+        replicas.makeLate(ORDERS, late);
+        replicas.assign(OTHER, 1, 2);
+        replicas.makeLate(OTHER, 2);
+        kafka.cordoned.add(3);
+        assertThat(run("--partition 0 --output json").values("needs")).containsExactly("uncordoning");
+
+        String advice = cure().exits(1).err();
+
+        assertThat(advice).contains("cannot cure orders-0: broker 3 is cordoned", "cured 1 of 2");
+        assertThat(replicasOf(ORDERS)).containsExactly(2, 1, 3);
+        assertThat(replicasOf(OTHER)).containsExactly(1, 2);
+        new CureOperator(shell.brokers).follow(advice);
+        cure().exits(0);
+        assertThat(replicasOf(ORDERS)).containsExactly(2, 1, 3).allMatch(this::isWhole);
+    }
+
+    @Test
+    void aRefusalByTheControllerHoldsUpNoOtherPartition() {
+        replicas.makeLate(ORDERS, 2);
+        replicas.assign(OTHER, 2, 1, 4);
+        replicas.makeLate(OTHER, 2);
+        kafka.onChange = () -> kafka.cordoned.add(3);
+
+        assertThat(cure().exits(1).err())
+                .contains("cannot cure orders-0: the assignment includes broker 3", "cured 1 of 2");
+    }
+
+    @Test
+    void aPartitionWhoseAssignmentCannotBeSavedIsLeftAloneAndHoldsUpNoOther() {
+        TopicPartition secret = new TopicPartition("secret", 0);
+        shell.brokers.topics.put(Uuid.randomUuid(), MemoryBrokers.tiered("secret", "min.insync.replicas=2"));
+        replicas.assign(secret, 2, 1, 3);
+        Stream.of(ORDERS, secret).forEach(partition -> replicas.makeLate(partition, 2));
+        kafka.unreadable.add("secret");
+
+        assertThat(cure().exits(1).err()).contains("cannot cure secret-0: not authorized", "cured 1 of 2");
+
+        assertThat(replicasOf(secret)).containsExactly(2, 1, 3);
+    }
+
+    @ParameterizedTest(name = "unregistered: {0}, Kafka 3.9: {1}")
+    @CsvSource({"false, false, 1 2 4", "false, true, 1 2 4", "true, false, 1 2"})
+    void aBrokerThatIsGoneForGoodIsReplacedAsAdvised(boolean isUnregistered, boolean isKafka39, String expected) {
+        kafka.isKafka39 = isKafka39;
+        replicas.makeLate(ORDERS, 2);
+        kafka.stop(3);
+        if (isUnregistered) {
+            kafka.decommission(3);
+        }
+
+        String advice = cure().exits(1).err();
+
+        assertThat(advice).contains("cannot cure orders-0: broker 3 is down", "Start broker 3.");
+        assertThat(replicasOf(ORDERS)).containsExactlyInAnyOrder(1, 2, 3);
+        new CureOperator(shell.brokers).withGone(3).follow(advice);
+        cure().exits(0);
+        assertThat(replicasOf(ORDERS)).isEqualTo(numbers(expected)).allMatch(this::isWhole);
+    }
+
+    @Test
+    void aLateBrokerThatIsDecommissionedAfterASpareHasJoinedIsNotAwaitedForEver() {
+        replicas.assign(ORDERS, 1, 2);
+        replicas.makeLate(ORDERS, 2);
+        kafka.stalling.add(2);
+        cure().exits(1);
+        kafka.decommission(2);
+
+        new CureOperator(shell.brokers).withGone(2).follow(cure().exits(1).err());
+
+        cure().exits(0);
+        assertThat(replicasOf(ORDERS)).containsExactly(1, 4);
+        assertThat(kafka.notes).isEmpty();
+    }
+
+    @Test
+    void theReplicaOfABrokerThatIsDownIsNotTakenForLost() {
+        Stream.of(1, 2).forEach(broker -> replicas.makeLate(ORDERS, broker));
+        kafka.stop(3);
+
+        String advice = cure().exits(1).err();
+
+        assertThat(advice).contains("broker 3 is down or not answering, and may hold the only whole replica");
+        new CureOperator(shell.brokers).follow(advice);
+        cure().exits(0);
+        assertThat(replicasOf(ORDERS)).containsExactly(2, 1, 3).allMatch(this::isWhole);
+    }
+
+    @Test
+    void aFollowerThatIsOnlyDownIsToBeStarted() {
+        kafka.stop(3);
+
+        assertThat(run("").exits(1).err()).containsIgnoringWhitespaces("next: start broker 3");
+    }
+
+    @ParameterizedTest(name = "with a spare broker: {0}")
+    @CsvSource({"true", "false"})
+    void noEmptyReplicaBecomesEligibleAsTheLeader(boolean hasSpare) {
+        replicas.assign(ORDERS, 1, 2);
+        replicas.assign(OTHER, 1, 2);
+        replicas.makeLate(OTHER, 2);
+        kafka.fallBehind(OTHER, 2);
+        shell.brokers.registered.putAll(Map.of(3, hasSpare, 4, false));
+        kafka.onChange = this::assertThatNoNewReplicaIsEligible;
+
+        cure().exits(hasSpare ? 0 : 1);
+
+        assertThat(replicasOf(OTHER)).containsExactly(1, 2);
+    }
+
+    /** The previous release removed such a replica. */
+    @Test
+    void aRemovedReplicaThatIsStillEligibleReturnsOnlyAfterASpareHasJoined() {
+        replicas.assign(ORDERS, 1, 2);
+        replicas.assign(OTHER, 1, 2);
+        kafka.fallBehind(OTHER, 2);
+        kafka.reassign(Map.of(OTHER, List.of(1)));
+        kafka.notes.put(
+                OTHER,
+                "{\"topicId\":\"" + kafka.assignment(OTHER).topicId()
+                        + "\",\"replicas\":[1,2],\"moved\":[2],\"unservedStart\":-1}");
+        kafka.onChange = this::assertThatNoNewReplicaIsEligible;
+
+        cure().exits(0);
+
+        assertThat(replicasOf(OTHER)).containsExactly(1, 2);
+    }
+
+    private void assertThatNoNewReplicaIsEligible() {
+        kafka.reassignments()
+                .forEach((partition, reassignment) ->
+                        assertThat(kafka.assignment(partition).eligible()).noneMatch(reassignment.adding()::contains));
+    }
+
+    @Test
+    void onKafka39ASpareReplacesAStalledReplicaAlthoughItsReassignmentCannotFinish() {
+        kafka.isKafka39 = true;
+        replicas.assign(ORDERS, 1, List.of(1, 2), Set.of(1));
+        replicas.makeLate(ORDERS, 2);
+
+        cure().exits(0);
+
+        assertThat(replicasOf(ORDERS)).containsExactly(1, 2).allMatch(this::isWhole);
+    }
+
+    @Test
+    void aPartitionThatTheBrokersNoLongerNameIsNotCalledCured() {
+        replicas.makeLate(ORDERS, 2);
+        replicas.metadata = truth -> replicasOf(ORDERS).contains(2) ? truth : Map.of();
+
+        assertThat(cure().exits(1).err()).contains("cured 0 of 1 partition");
+
+        replicas.metadata = truth -> truth;
+        cure().exits(0);
+        assertThat(replicasOf(ORDERS)).containsExactly(2, 1, 3);
     }
 
     @Test

@@ -11,21 +11,26 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeLogDirsOptions;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
-import org.apache.kafka.common.errors.NoReassignmentInProgressException;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.protocol.Errors;
 
 /** Implements {@link Reassigner} with Kafka's admin client and a consumer. */
 final class KafkaReassigner implements Reassigner {
 
+    private static final int ONE_BROKER_TIMEOUT_MS = 5_000;
     private static final Duration READ_LIMIT = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofMillis(50);
 
@@ -56,23 +61,41 @@ final class KafkaReassigner implements Reassigner {
     }
 
     @Override
-    public void reassign(Map<TopicPartition, List<Integer>> replicas) {
-        for (List<TopicPartition> batch : Iterables.partition(replicas.keySet(), KafkaClients.PER_REQUEST)) {
-            Map<TopicPartition, Optional<NewPartitionReassignment>> targets =
-                    Maps.toMap(batch, partition -> Optional.of(new NewPartitionReassignment(replicas.get(partition))));
-            admin.alterPartitionReassignments(targets)
-                    .values()
-                    .forEach((partition, answer) -> kafka.get("reassign " + partition, answer));
-        }
+    public Map<Integer, Boolean> cordons() {
+        List<Integer> running = kafka
+                .get("list the brokers", admin.describeCluster().nodes())
+                .stream()
+                .map(Node::id)
+                .toList();
+        Map<Integer, Boolean> cordons = new HashMap<>();
+        admin.describeLogDirs(running, new DescribeLogDirsOptions().timeoutMs(ONE_BROKER_TIMEOUT_MS))
+                .descriptions()
+                .forEach((broker, answer) -> kafka.getUnless(
+                                RetriableException.class, "describe log directories", answer)
+                        .ifPresent(directories -> cordons.put(
+                                broker,
+                                directories.values().stream()
+                                        .allMatch(each -> each.isCordoned() || each.error() != null))));
+        return cordons;
     }
 
     @Override
-    public void cancel(TopicPartition partition) {
-        kafka.getUnless(
-                NoReassignmentInProgressException.class,
-                "cancel the reassignment of " + partition,
-                admin.alterPartitionReassignments(Map.of(partition, Optional.empty()))
-                        .all());
+    public Map<TopicPartition, String> reassign(Map<TopicPartition, List<Integer>> replicas) {
+        return change(
+                "reassign partitions",
+                replicas.keySet(),
+                batch -> admin.alterPartitionReassignments(Maps.toMap(
+                                batch, partition -> Optional.of(new NewPartitionReassignment(replicas.get(partition)))))
+                        .values()::get);
+    }
+
+    @Override
+    public Map<TopicPartition, String> cancel(TopicPartition partition) {
+        return change(
+                "cancel a reassignment",
+                Set.of(partition),
+                batch -> admin.alterPartitionReassignments(Map.of(partition, Optional.empty()))
+                        .values()::get);
     }
 
     @Override
@@ -132,24 +155,48 @@ final class KafkaReassigner implements Reassigner {
     }
 
     @Override
-    public void putNotes(Map<TopicPartition, String> notes) {
-        for (List<TopicPartition> batch : Iterables.partition(notes.keySet(), KafkaClients.PER_REQUEST)) {
-            // An offset beyond the end keeps the group from looking like a consumer that has records left to read.
-            Map<TopicPartition, OffsetAndMetadata> offsets =
-                    Maps.toMap(batch, partition -> new OffsetAndMetadata(Long.MAX_VALUE, notes.get(partition)));
-            kafka.get(
-                    "commit offsets of the group " + GROUP,
-                    admin.alterConsumerGroupOffsets(GROUP, offsets).all());
-        }
+    public Map<TopicPartition, String> putNotes(Map<TopicPartition, String> notes) {
+        // An offset beyond the end keeps the group from looking like a consumer that has records left to read.
+        return change(
+                "commit offsets of the group " + GROUP,
+                notes.keySet(),
+                batch -> admin.alterConsumerGroupOffsets(
+                                GROUP,
+                                Maps.toMap(
+                                        batch,
+                                        partition -> new OffsetAndMetadata(Long.MAX_VALUE, notes.get(partition))))
+                        ::partitionResult);
     }
 
     @Override
     public void removeNotes(Set<TopicPartition> partitions) {
+        change(
+                "remove offsets of the group " + GROUP,
+                partitions,
+                batch -> admin.deleteConsumerGroupOffsets(GROUP, batch)::partitionResult);
+    }
+
+    /** A request about several partitions, which returns the answer for each. */
+    private interface Request extends Function<Set<TopicPartition>, Function<TopicPartition, Future<Void>>> {}
+
+    /** Returns the refusals that concern a single partition or topic, and throws any other failure. */
+    private Map<TopicPartition, String> change(String action, Set<TopicPartition> partitions, Request request) {
+        Map<TopicPartition, String> refusals = new HashMap<>();
         for (List<TopicPartition> batch : Iterables.partition(partitions, KafkaClients.PER_REQUEST)) {
-            kafka.getUnless(
-                    GroupIdNotFoundException.class,
-                    "remove offsets of the group " + GROUP,
-                    admin.deleteConsumerGroupOffsets(GROUP, Set.copyOf(batch)).all());
+            Function<TopicPartition, Future<Void>> answers = request.apply(Set.copyOf(batch));
+            for (TopicPartition partition : batch) {
+                kafka.failureOf(action, answers.apply(partition)).ifPresent(failure -> {
+                    switch (Errors.forException(failure)) {
+                        case NO_REASSIGNMENT_IN_PROGRESS,
+                                GROUP_ID_NOT_FOUND -> {} // Nothing is left to cancel or remove.
+                        case INVALID_REPLICA_ASSIGNMENT, UNKNOWN_TOPIC_OR_PARTITION, TOPIC_AUTHORIZATION_FAILED ->
+                            refusals.put(
+                                    partition, kafka.translate(action, failure).getMessage());
+                        default -> throw kafka.translate(action, failure);
+                    }
+                });
+            }
         }
+        return refusals;
     }
 }

@@ -2,8 +2,8 @@ package dev.shelfmark.tool.replicas;
 
 import java.util.Locale;
 
-/** What a partition needs next. The cure can meet the needs up to {@link #NOTHING}, and the others are left to the operator. */
-enum Need {
+/** What a partition needs next. The cure takes the steps up to {@link #NOTHING}, and leaves the others to the operator. */
+enum CureStep {
     /** A late replica leads or is the preferred leader, and a whole one is in sync. */
     ELECTION,
     /** Without the late replica, fewer than {@code min.insync.replicas} would remain. */
@@ -21,12 +21,18 @@ enum Need {
     CANCELLATION,
     /** Somebody else's reassignment has not finished. */
     END_OF_REASSIGNMENT,
-    /** A replica is out of sync or was not examined, or a removed replica's broker is down. */
+    /** A replica is out of sync or was not examined, or its broker is down. */
     OTHER_REPLICAS,
-    /** Like {@link #SPARE_REPLICA}, but every running broker already holds the partition. */
+    /** The controller would refuse the next step or a replica's return, because it names a cordoned broker. */
+    UNCORDONING,
+    /** Like {@link #SPARE_REPLICA}, but no other broker could take a replica. */
     ANOTHER_BROKER,
     /** No replica is whole, and no other broker could get one. */
     GIVING_UP;
+
+    boolean reassigns() {
+        return compareTo(NOTHING) < 0 && this != CATCHING_UP;
+    }
 
     boolean isLeftToOperator() {
         return compareTo(NOTHING) > 0;
