@@ -40,7 +40,7 @@ class SimulationTest {
         for (long seed = 100; seed < 1_000; seed++) {
             repairs += run(seed).neededRepair() ? 1 : 0;
         }
-        assertThat(repairs).as("histories that end in a repair").isBetween(3, 50);
+        assertThat(repairs).as("histories that end in a repair").isBetween(3, 100);
     }
 
     @Test

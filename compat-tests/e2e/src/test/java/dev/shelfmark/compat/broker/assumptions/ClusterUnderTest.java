@@ -13,6 +13,7 @@ import dev.shelfmark.compat.broker.TieredTopic;
 import dev.shelfmark.compat.broker.TopicSpec;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.broker.retention.RetentionBySizeBrokerTest;
+import dev.shelfmark.compat.broker.stores.Consumers;
 import dev.shelfmark.compat.remote.StoragePoint;
 import dev.shelfmark.compat.versions.NotTested;
 import dev.shelfmark.compat.versions.TestKafka;
@@ -79,6 +80,7 @@ public final class ClusterUnderTest implements AutoCloseable {
                 .brokerConfig("remote.log.metadata.manager.class.path", classPath)
                 .jvmOption("-D" + RecordingManager.DIRECTORY_PROPERTY + "=" + logs)
                 .brokerConfig(RetentionBySizeBrokerTest.SHORT_WRITE_TIMEOUT)
+                .brokerConfig(Consumers.ONE_COORDINATOR)
                 // So that the tests can find the folder of a deleted log.
                 .brokerConfig("log.segment.delete.delay.ms", "3600000")
                 // Kafka's default, because on a busy machine a shorter session would move leaders in the middle of a

@@ -91,9 +91,17 @@ class KafkaVersionsBrokerTest {
         }
     }
 
-    /** These come late, because they also examine the calls of the scenarios before them. */
     @Nested
     @Order(6)
+    class Gaps extends GapScenarios {
+        Gaps() {
+            super(KafkaVersionsBrokerTest.this.shared);
+        }
+    }
+
+    /** These come late, because they also examine the calls of the scenarios before them. */
+    @Nested
+    @Order(7)
     class Threads extends ThreadScenarios {
         Threads() {
             super(KafkaVersionsBrokerTest.this.shared);
@@ -101,7 +109,7 @@ class KafkaVersionsBrokerTest {
     }
 
     @Nested
-    @Order(7)
+    @Order(8)
     class StartAndStop extends StartAndStopScenarios {
         StartAndStop() {
             super(KafkaVersionsBrokerTest.this.shared);

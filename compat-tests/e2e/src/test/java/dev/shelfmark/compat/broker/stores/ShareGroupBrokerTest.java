@@ -2,26 +2,18 @@ package dev.shelfmark.compat.broker.stores;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.shelfmark.compat.broker.Kafka;
 import dev.shelfmark.compat.broker.Ledger;
 import dev.shelfmark.compat.broker.SingleBroker;
-import dev.shelfmark.compat.broker.TestCluster;
 import dev.shelfmark.compat.broker.TieredTopic;
 import dev.shelfmark.compat.broker.TopicSpec;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
-import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,18 +22,13 @@ import org.junit.jupiter.api.Test;
 @Tag("long-kafka")
 class ShareGroupBrokerTest {
 
-    private static final String GROUP = "workers";
     private static final int RECORDS = 400;
-    private static final Map<String, String> ONE_COORDINATOR = Map.of(
-            "share.coordinator.state.topic.num.partitions", "1",
-            "share.coordinator.state.topic.replication.factor", "1",
-            "share.coordinator.state.topic.min.isr", "1");
 
     /** A broker archives the records that it finds to be missing, so an empty answer would make the group skip them for good. */
     @Test
     void aShareGroupGetsEveryTieredRecordAlthoughItBeginsDuringAnOutage() {
         SkippedBackEnds.abortIfNamed("postgres");
-        try (SingleBroker single = new SingleBroker(JdbcCatalogue::start, ONE_COORDINATOR)) {
+        try (SingleBroker single = new SingleBroker(JdbcCatalogue::start, Consumers.ONE_COORDINATOR)) {
             single.catalogue().register(single.cluster().clusterId());
             single.run(() -> {
                 TieredTopic topic = single.cluster().create(TopicSpec.named("jobs", 1));
@@ -49,13 +36,11 @@ class ShareGroupBrokerTest {
                     ledger.write(RECORDS);
                 }
                 assertThat(topic.awaitTiered(0).hasRemoteOnly()).isTrue();
-                startAtTheEarliestOffset(single.cluster());
                 single.catalogue().stop();
                 single.cluster().restart(single.broker());
 
                 Set<Long> offsets = new TreeSet<>();
-                try (KafkaShareConsumer<byte[], byte[]> consumer = consumer(single.cluster())) {
-                    consumer.subscribe(List.of(topic.name()));
+                try (KafkaShareConsumer<byte[], byte[]> consumer = Consumers.newShareGroup(topic)) {
                     Runnable poll =
                             () -> consumer.poll(Duration.ofMillis(100)).forEach(record -> offsets.add(record.offset()));
                     await(
@@ -78,21 +63,5 @@ class ShareGroupBrokerTest {
             poll.run();
             return condition.getAsBoolean();
         });
-    }
-
-    private static void startAtTheEarliestOffset(TestCluster cluster) {
-        var earliest =
-                new AlterConfigOp(new ConfigEntry("share.auto.offset.reset", "earliest"), AlterConfigOp.OpType.SET);
-        var group = new ConfigResource(ConfigResource.Type.GROUP, GROUP);
-        Kafka.answer(
-                cluster.admin()
-                        .incrementalAlterConfigs(Map.of(group, List.of(earliest)))
-                        .all(),
-                "configuring the group");
-    }
-
-    private static KafkaShareConsumer<byte[], byte[]> consumer(TestCluster cluster) {
-        Map<String, Object> settings = Map.of("bootstrap.servers", cluster.bootstrapServers(), "group.id", GROUP);
-        return new KafkaShareConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
     }
 }
