@@ -35,7 +35,8 @@ class ReleasedNamesTest {
     private static final CommandLine PARSER = collectingErrors(command(Writer.nullWriter()));
 
     /** The names that have gone on purpose, as the changelog describes. */
-    private static final Set<String> WITHDRAWN = Set.of("shelfmark restore cluster --accept-skipping");
+    private static final Set<String> WITHDRAWN =
+            Set.of("shelfmark backup-settings --accept-loss", "shelfmark restore cluster --accept-skipping");
 
     @BeforeAll
     static void recordIfAsked() throws IOException {

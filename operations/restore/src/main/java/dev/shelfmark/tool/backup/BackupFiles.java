@@ -1,8 +1,10 @@
 package dev.shelfmark.tool.backup;
 
-import dev.shelfmark.tool.backup.EarlierRuns.Refusal;
+import dev.shelfmark.tool.restore.files.BackupRuns;
+import dev.shelfmark.tool.restore.files.BackupRuns.Run;
 import dev.shelfmark.tool.restore.files.JsonFile;
 import dev.shelfmark.tool.restore.files.SettingsBackup;
+import dev.shelfmark.tool.restore.files.Shrinkage;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -14,29 +16,26 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
+import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The file of {@code --file}, and the files that {@code backup-settings} writes beside it. */
 final class BackupFiles {
-    private static final DateTimeFormatter STAMP =
-            DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+    private static final Duration KEPT_FOR = Duration.ofDays(31);
 
     private final ResultFile result;
+    private final BackupRuns runs;
     private final Messages messages;
-    private final List<Long> timesAtTheStart;
-    private boolean isIncompleteUnreadable;
+    private final List<Run> runsAtTheStart;
 
     /** Fails if the file cannot be written. */
     BackupFiles(Path file, Messages messages) {
         this.messages = messages;
         result = new ResultFile("--file", file);
-        timesAtTheStart = modificationTimes();
+        runs = new BackupRuns(file);
+        runsAtTheStart = runs.dated();
     }
 
     /**
@@ -45,7 +44,7 @@ final class BackupFiles {
      * brokers keeps out no other. The operating system releases it when a process dies, so its file means nothing.
      */
     void change(Runnable writing) {
-        Path lock = beside("lock");
+        Path lock = runs.beside("lock");
         boolean isLocked = false;
         try (FileChannel channel = FileChannel.open(
                 lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
@@ -57,7 +56,7 @@ final class BackupFiles {
         } catch (OverlappingFileLockException e) {
             throw overtaken();
         } catch (IOException e) {
-            // Some mounted file systems have no locks. The files' times still reveal all but a simultaneous write.
+            // Some mounted file systems have no locks. The files' names still reveal all but a simultaneous write.
             messages.warning("cannot lock " + lock + ": " + FileErrors.reason(e) + ". Start only one run at a time");
             if (!isLocked) {
                 changeUnlessOvertaken(writing);
@@ -66,7 +65,7 @@ final class BackupFiles {
     }
 
     private void changeUnlessOvertaken(Runnable writing) {
-        if (!modificationTimes().equals(timesAtTheStart)) {
+        if (!runs.dated().equals(runsAtTheStart)) {
             throw overtaken();
         }
         writing.run();
@@ -77,104 +76,74 @@ final class BackupFiles {
                 + " or a file beside it. Run the command again, and start only one at a time");
     }
 
-    /** A missing file has the time 0. */
-    private List<Long> modificationTimes() {
-        return Stream.of(result.file(), incomplete(), refused())
-                .map(file -> file.toFile().lastModified())
-                .toList();
+    /** Fails if the backups are those of another cluster, because this run would replace them and thin them out. */
+    EarlierRuns read(String clusterId, long nowMs) {
+        Path file = result.file();
+        SettingsBackup saved = file.toFile().length() == 0 ? SettingsBackup.NONE : BackupRuns.read(file);
+        requireCluster(file, saved, clusterId);
+        Supplier<Stream<SettingsBackup>> all = () -> runs.all()
+                .map(path -> BackupRuns.tryToRead(path, messages))
+                .filter(backup -> backup.clusterId().equals(clusterId));
+        for (Run run : runsAtTheStart) {
+            if (run.keptUntil() == null && run.takenAtMs() > saved.takenAtMs() && run.takenAtMs() <= nowMs) {
+                SettingsBackup newer = BackupRuns.tryToRead(run.path(), messages);
+                requireCluster(run.path(), newer, clusterId);
+                return new EarlierRuns(saved, newer.equals(SettingsBackup.NONE) ? saved : newer, all);
+            }
+        }
+        // The previous run may be that of an earlier release, whose name does not show its time.
+        Stream<SettingsBackup> undated = runsAtTheStart.isEmpty() ? all.get() : Stream.empty();
+        return new EarlierRuns(saved, undated.reduce(saved, (a, b) -> b.takenAtMs() > a.takenAtMs() ? b : a), all);
     }
 
-    /** Fails if the saved backup is that of another cluster. */
-    EarlierRuns read(String clusterId) {
-        SettingsBackup saved = readOwn(result.file(), clusterId);
-        SettingsBackup aside = readIncomplete();
-        boolean isNewer = aside.clusterId().equals(clusterId) && aside.takenAtMs() > saved.takenAtMs();
-        // A refusal protects the backups beside it, so it means nothing once they have been moved away.
-        boolean isRefused = Files.exists(refused()) && (isNewer || !saved.equals(SettingsBackup.NONE));
-        return new EarlierRuns(
-                saved,
-                isNewer ? aside : SettingsBackup.NONE,
-                isRefused ? Optional.of(JsonFile.read(refused(), Refusal.class, "backup-settings")) : Optional.empty());
-    }
-
-    /** The file may be left over from long ago, so it must not stop the backups of a healthy cluster. */
-    private SettingsBackup readIncomplete() {
-        try {
-            return readBackup(incomplete());
-        } catch (CommandException e) {
-            messages.warning("ignoring the incomplete backup: " + e.getMessage());
-            isIncompleteUnreadable = true;
-            return SettingsBackup.NONE;
+    private void requireCluster(Path path, SettingsBackup backup, String clusterId) {
+        if (!backup.equals(SettingsBackup.NONE) && !backup.clusterId().equals(clusterId)) {
+            throw CommandException.refused(path + " is the backup of cluster " + backup.clusterId()
+                    + ", but the brokers belong to cluster " + clusterId + ". Choose another file name, or move "
+                    + result.file() + "* away");
         }
     }
 
-    private static SettingsBackup readBackup(Path file) {
-        return file.toFile().length() == 0
-                ? SettingsBackup.NONE
-                : JsonFile.read(file, SettingsBackup.class, "backup-settings");
-    }
-
-    private static SettingsBackup readOwn(Path file, String clusterId) {
-        SettingsBackup saved = readBackup(file);
-        if (!saved.equals(SettingsBackup.NONE) && !saved.clusterId().equals(clusterId)) {
-            throw CommandException.refused(file + " is the backup of cluster " + saved.clusterId()
-                    + ", but the brokers belong to cluster " + clusterId
-                    + ". Move the file away, together with any .incomplete file of that cluster, or choose another"
-                    + " file name");
+    /** Saves a run, and returns its file. Nothing is replaced or deleted before all that must stay has been copied. */
+    Path save(SettingsBackup backup, EarlierRuns earlier, boolean isWhole, boolean hasAllGroups) {
+        long nowMs = backup.takenAtMs();
+        boolean isFirst = earlier.saved.equals(SettingsBackup.NONE);
+        if (!isFirst && runs.find(earlier.saved.takenAtMs()).isEmpty()) {
+            copy(result.file(), runs.permanentNameOf(earlier.saved.takenAtMs()));
         }
-        return saved;
-    }
-
-    /** Replaces the file, which ends a refusal. */
-    void replace(SettingsBackup backup) {
-        JsonFile.write(result, backup);
-        try {
-            Files.deleteIfExists(refused());
-        } catch (IOException e) {
-            throw CommandException.usage("--file: cannot delete " + refused() + ": " + FileErrors.reason(e), e);
+        earlier.predecessors().forEach(before -> keep(before, Shrinkage.of(backup, before, hasAllGroups), nowMs));
+        JsonFile.write(new ResultFile("--file", runs.nameOf(nowMs)), backup);
+        if (isWhole || isFirst) {
+            JsonFile.write(result, backup);
         }
-    }
-
-    /** Copies a backup's file to a name with its time, so that accepting a loss by mistake destroys nothing. */
-    Path keep(Path file, SettingsBackup content) {
-        Path copy = beside(STAMP.format(Instant.ofEpochMilli(content.takenAtMs())));
-        new ResultFile("--file", copy).writePrivately(out -> Files.copy(file, out));
-        return copy;
-    }
-
-    Path incomplete() {
-        return beside("incomplete");
-    }
-
-    /** Replaces {@link #incomplete}, unless it is the backup of another cluster. */
-    void saveAside(SettingsBackup backup) {
-        if (isIncompleteUnreadable) {
-            moveIncompleteAway();
+        // The run in --file stays even during a long outage, because a restore may have to name it.
+        Path spared = runs.nameOf(isWhole ? nowMs : earlier.saved.takenAtMs());
+        for (Run run : Thinning.surplus(runs.dated(), nowMs)) {
+            if (!run.path().equals(spared) && !run.path().toFile().delete()) {
+                messages.warning("cannot delete the old backup " + run.path());
+            }
         }
-        readOwn(incomplete(), backup.clusterId());
-        JsonFile.write(new ResultFile("--file", incomplete()), backup);
+        return isWhole || isFirst ? result.file() : runs.nameOf(nowMs);
     }
 
-    /** Another user or another release may still be able to read it. */
-    private void moveIncompleteAway() {
-        try {
-            Instant written = Files.getLastModifiedTime(incomplete()).toInstant();
-            Path kept = Files.move(incomplete(), beside("incomplete." + STAMP.format(written)));
-            messages.line("kept the unreadable backup in " + kept);
-        } catch (IOException e) {
-            throw CommandException.usage("--file: cannot rename " + incomplete() + ": " + FileErrors.reason(e), e);
+    private void keep(SettingsBackup before, List<String> less, long nowMs) {
+        long timeMs = before.takenAtMs();
+        if (less.isEmpty()) {
+            return;
         }
+        Path kept = runsAtTheStart.stream()
+                .filter(run -> run.takenAtMs() == timeMs && run.isKeptAt(nowMs))
+                .map(Run::path)
+                .findFirst()
+                .orElseGet(() -> copy(
+                        runs.find(timeMs).orElse(runs.beside("incomplete")),
+                        runs.keptNameOf(timeMs, nowMs + KEPT_FOR.toMillis())));
+        messages.warning("compared with " + before.describe() + ", the cluster has " + String.join(", ", less)
+                + ". If you did not expect that, you may need " + kept + " for a restore (docs/guides/restore.md)");
     }
 
-    void remember(Refusal refusal) {
-        JsonFile.write(new ResultFile("--file", refused()), refusal);
-    }
-
-    private Path refused() {
-        return beside("refused");
-    }
-
-    private Path beside(String suffix) {
-        return Path.of(result.file() + "." + suffix);
+    private static Path copy(Path from, Path to) {
+        new ResultFile("--file", to).writePrivately(out -> Files.copy(from, out));
+        return to;
     }
 }

@@ -1,14 +1,18 @@
 package dev.shelfmark.tool.backup;
 
+import com.google.common.hash.HashCode;
+import com.google.common.hash.Hashing;
 import dev.shelfmark.tool.restore.files.SettingsBackup;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -23,30 +27,51 @@ final class CompactedRecords {
     /** The approximate size of a record in the file, not counting its key, value and headers. */
     private static final int BYTES_PER_RECORD = 64;
 
-    private final String topic;
-    private final Map<PartitionAndKey, SettingsBackup.SavedRecord> latest = new LinkedHashMap<>();
+    /** Bounds the memory for keys whose tombstones may still follow. */
+    private static final int MAX_KEYS = 1_000_000;
+
+    private final Map<HashCode, Long> latestOffsets = new HashMap<>();
+    private final Map<Integer, Long> ends = new HashMap<>();
+    private final Map<HashCode, SettingsBackup.SavedRecord> latest = new LinkedHashMap<>();
     private long bytes;
 
-    private record PartitionAndKey(int partition, ByteBuffer key) {
-        PartitionAndKey(int partition, byte[] key) {
-            this(partition, ByteBuffer.wrap(key));
-        }
-    }
-
-    CompactedRecords(String topic) {
-        this.topic = topic;
-    }
+    private CompactedRecords() {}
 
     /**
-     * Adds the next record of the log, replacing any earlier record with the same key. A tombstone removes the earlier
-     * record, and is not saved itself.
+     * Reads the log twice, first only for the offset of each key's latest record, so that the values that were replaced
+     * or deleted neither take memory nor count towards the limit. Like compaction, it drops records without a key.
+     *
+     * @param log passes on all records, each time that it is called
      */
-    void add(ConsumerRecord<byte[], byte[]> record) {
-        if (record.key() == null) {
-            // Compaction also drops records without a key.
+    static List<SettingsBackup.SavedRecord> read(Consumer<Consumer<ConsumerRecord<byte[], byte[]>>> log) {
+        CompactedRecords records = new CompactedRecords();
+        log.accept(record -> keyOf(record).ifPresent(key -> records.locate(key, record)));
+        log.accept(record -> keyOf(record).ifPresent(key -> records.add(key, record)));
+        return List.copyOf(records.latest.values());
+    }
+
+    private static Optional<HashCode> keyOf(ConsumerRecord<byte[], byte[]> record) {
+        return Optional.ofNullable(record.key())
+                .map(key -> Hashing.sha256()
+                        .newHasher()
+                        .putInt(record.partition())
+                        .putBytes(key)
+                        .hash());
+    }
+
+    private void locate(HashCode key, ConsumerRecord<byte[], byte[]> record) {
+        ends.put(record.partition(), record.offset() + 1);
+        latestOffsets.compute(key, (same, earlier) -> record.value() == null ? null : record.offset());
+        if (latestOffsets.size() > MAX_KEYS) {
+            throw tooLarge(Formats.count(MAX_KEYS, "key"));
+        }
+    }
+
+    /** Also takes what was written after the first reading, because compaction may have removed what that replaces. */
+    private void add(HashCode key, ConsumerRecord<byte[], byte[]> record) {
+        if (record.offset() < latestOffsets.getOrDefault(key, ends.getOrDefault(record.partition(), 0L))) {
             return;
         }
-        PartitionAndKey key = new PartitionAndKey(record.partition(), record.key());
         SettingsBackup.SavedRecord replaced = latest.remove(key);
         if (replaced != null) {
             bytes -= size(replaced);
@@ -57,16 +82,16 @@ final class CompactedRecords {
             bytes += size(saved);
         }
         if (bytes > MAX_BYTES) {
-            throw CommandException.refused("--save-records: " + topic + " has more than " + Formats.bytes(MAX_BYTES)
-                    + " of records; copy it with another tool, such as MirrorMaker");
+            throw tooLarge(Formats.bytes(MAX_BYTES));
         }
     }
 
-    List<SettingsBackup.SavedRecord> toList() {
-        return List.copyOf(latest.values());
+    private static CommandException tooLarge(String limit) {
+        return CommandException.refused(
+                "the topic has more than " + limit + ". Copy it with another tool, such as MirrorMaker");
     }
 
-    private static long size(SettingsBackup.SavedRecord record) {
+    static long size(SettingsBackup.SavedRecord record) {
         long size = BYTES_PER_RECORD + (long) record.key().length + record.value().length;
         for (Map<String, byte @Nullable []> header : record.headers()) {
             for (var entry : header.entrySet()) {

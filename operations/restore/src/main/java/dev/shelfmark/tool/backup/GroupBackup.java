@@ -48,7 +48,7 @@ final class GroupBackup {
     private static final int UNLISTED_TIMEOUT_MS = 5_000;
 
     private final KafkaClients kafka;
-    private final SettingsBackup saved;
+    private final EarlierRuns earlier;
     private final Shortfalls shortfalls;
     private final Messages messages;
 
@@ -61,28 +61,27 @@ final class GroupBackup {
     private boolean isListPartial;
 
     /** The groups' part of a {@link SettingsBackup}. */
-    record Groups(
+    record SavedGroups(
             Map<String, List<Position>> consumers,
             Map<String, List<Position>> shares,
             Map<String, Map<String, String>> shareSettings) {}
 
-    GroupBackup(KafkaClients kafka, SettingsBackup saved, Shortfalls shortfalls, Messages messages) {
+    GroupBackup(KafkaClients kafka, EarlierRuns earlier, Shortfalls shortfalls, Messages messages) {
         this.kafka = kafka;
-        this.saved = saved;
+        this.earlier = earlier;
         this.shortfalls = shortfalls;
         this.messages = messages;
     }
 
-    Groups read() {
+    SavedGroups read() {
         OffsetsTopic offsetsTopic = list();
         Map<String, List<Position>> consumers = read(
                 Sets.difference(listed, listedShareGroups),
-                unlisted(saved.groups().keySet(), offsetsTopic),
+                unlisted(SettingsBackup::groups, offsetsTopic),
                 this::askConsumerGroups);
-        Map<String, List<Position>> shares =
-                readShareGroups(unlisted(saved.shareGroups().keySet(), offsetsTopic));
+        Map<String, List<Position>> shares = readShareGroups(unlisted(SettingsBackup::shareGroups, offsetsTopic));
         report(offsetsTopic);
-        return new Groups(consumers, shares, settings(shares.keySet()));
+        return new SavedGroups(consumers, shares, settings(shares.keySet()));
     }
 
     /** Looks at the groups' partitions before and after the listings, because a leader may come or go meanwhile. */
@@ -107,11 +106,14 @@ final class GroupBackup {
     }
 
     /** Returns the saved groups that were not listed, apart from those that are known to have no coordinator. */
-    private List<String> unlisted(Set<String> savedIds, OffsetsTopic topic) {
+    private List<String> unlisted(Function<SettingsBackup, Map<String, ?>> kind, OffsetsTopic topic) {
         // Asking for a group would create the topic.
         boolean mayExist = topic.isHidden() || !topic.partitions().isEmpty();
-        return Sets.difference(savedIds, listed).stream()
-                .filter(id -> mayExist && Collections.disjoint(topic.partitionOf(id), leaderless))
+        return earlier.predecessors()
+                .flatMap(backup -> kind.apply(backup).keySet().stream())
+                .distinct()
+                .filter(id ->
+                        mayExist && !listed.contains(id) && Collections.disjoint(topic.partitionOf(id), leaderless))
                 .toList();
     }
 
@@ -239,46 +241,42 @@ final class GroupBackup {
                                     () -> denied.add(group.name())));
         }
         if (!denied.isEmpty()) {
-            settings.putAll(Maps.filterKeys(saved.shareGroupSettings(), denied::contains));
-            shortfalls
-                    .tolerated()
-                    .add("the backup lacks the current settings of the share groups " + Formats.some(denied)
-                            + ", because this login lacks DescribeConfigs on them. " + Acls.ADVICE);
+            earlier.predecessors()
+                    .forEach(saved -> settings.putAll(Maps.filterKeys(saved.shareGroupSettings(), denied::contains)));
+            shortfalls.tolerate("the backup lacks the current settings of the share groups " + Formats.some(denied)
+                    + ", because this login lacks DescribeConfigs on them. " + Acls.ADVICE);
         }
         return settings;
     }
 
     private void report(OffsetsTopic offsetsTopic) {
         if (!leaderless.isEmpty()) {
-            shortfalls
-                    .outages()
-                    .add("the backup lacks any groups that are stored in " + Formats.some(leaderless)
-                            + ", because there is no leader");
+            shortfalls.add("the backup lacks any groups that are stored in " + Formats.some(leaderless)
+                    + ", because there is no leader");
         }
         if (isListPartial) {
-            shortfalls.outages().add("the backup may lack groups, because a broker does not list its groups");
+            shortfalls.add("the backup may lack groups, because a broker does not list its groups");
         }
         if (!unanswered.isEmpty()) {
-            shortfalls
-                    .outages()
-                    .add("the backup lacks the groups " + Formats.some(unanswered)
-                            + ", because their coordinator does not answer");
+            shortfalls.add("the backup lacks the groups " + Formats.some(unanswered)
+                    + ", because their coordinator does not answer");
         }
+        // An unlisted group may have been deleted together with its ACLs, so it fails only the first run that misses
+        // it.
+        hidden.removeIf(id -> !listed.contains(id)
+                && !earlier.latest.groups().containsKey(id)
+                && !earlier.latest.shareGroups().containsKey(id));
         if (!hidden.isEmpty()) {
-            shortfalls
-                    .concealed()
-                    .add("this login may not describe the groups " + Formats.some(hidden) + ". " + Acls.ADVICE);
+            shortfalls.add("this login may not describe the groups " + Formats.some(hidden) + ". " + Acls.ADVICE);
         }
-        if (offsetsTopic.isHidden() && saved.equals(SettingsBackup.NONE)) {
+        if (offsetsTopic.isHidden() && earlier.saved.equals(SettingsBackup.NONE)) {
             messages.warning("this login may not describe " + OffsetsTopic.NAME
                     + ", so the command cannot tell whether an outage is hiding groups from this first backup. "
                     + Acls.ADVICE);
         }
         if (!unsupported.isEmpty()) {
-            shortfalls
-                    .tolerated()
-                    .add("the backup lacks the share groups " + Formats.some(unsupported)
-                            + ", because brokers before Kafka 4.1 do not report their offsets");
+            shortfalls.tolerate("the backup lacks the share groups " + Formats.some(unsupported)
+                    + ", because brokers before Kafka 4.1 do not report their offsets");
         }
     }
 }

@@ -79,6 +79,6 @@ final class LogOffsets {
         Predicate<TopicPartition> hasStart = partition -> starts.getOrDefault(partition, -1L) >= 0;
         leaders.explain(isSaved.and(hasStart)).forEach(why -> messages.warning("the backup lacks offsets of " + why));
         leaders.explain(isSaved.and(hasStart.negate()))
-                .forEach(why -> shortfalls.outages().add("the backup lacks the log start offset of " + why));
+                .forEach(why -> shortfalls.add("the backup lacks the log start offset of " + why));
     }
 }

@@ -49,6 +49,9 @@ record TopicBackup(KafkaClients kafka, Brokers cluster, EarlierRuns earlier, Sho
             "delete.retention.ms",
             "min.compaction.lag.ms");
 
+    /** The records of all topics together. In Base64, they leave a twelfth of the file for everything else. */
+    private static final long MAX_RECORD_BYTES = 176 * 1024 * 1024;
+
     /**
      * Returns the topics by name.
      *
@@ -57,7 +60,6 @@ record TopicBackup(KafkaClients kafka, Brokers cluster, EarlierRuns earlier, Sho
     List<SettingsBackup.Topic> read(Set<String> withRecords, Duration wait) {
         Map<String, TopicListing> listed = new HashMap<>(kafka.topics());
         listed.remove(MetadataTopic.NAME);
-        requireKnown(withRecords, listed.keySet());
         Map<String, TopicDescription> described = new HashMap<>();
         for (List<String> batch : Iterables.partition(listed.keySet(), KafkaClients.PER_REQUEST)) {
             kafka.describe(batch).forEach(topic -> described.put(topic.name(), topic));
@@ -69,25 +71,40 @@ record TopicBackup(KafkaClients kafka, Brokers cluster, EarlierRuns earlier, Sho
             return topic != null && hasSettings(settings.apply(name)) && logs.isComplete(topic);
         });
         reportHidden(names);
+        withRecords.stream().filter(name -> !names.contains(name)).forEach(this::reportMissing);
         logs.reportUnanswered(names, shortfalls, messages);
         Deadline transactions = Deadline.in(wait);
         List<SettingsBackup.Topic> topics = new ArrayList<>();
+        long room = MAX_RECORD_BYTES;
         for (String name : names) {
             TopicDescription topic = described.get(name);
             TopicInfo info = settings.apply(name);
             if (topic == null || !hasSettings(info)) {
-                throw CommandException.kafka("the topic " + name + " is being created or deleted; try again", null);
+                shortfalls.add("the backup lacks the topic " + name + ", because it is being created or deleted");
+                continue;
             }
+            List<SettingsBackup.SavedRecord> records =
+                    withRecords.contains(name) ? records(topic, info, logs, transactions) : List.of();
+            long bytes = records.stream().mapToLong(CompactedRecords::size).sum();
+            if (bytes > room) {
+                shortfalls.add("the backup lacks the records of " + name + ", because the file is full");
+                records = List.of();
+            } else {
+                room -= bytes;
+            }
+            String id = topic.topicId().toString();
             topics.add(new SettingsBackup.Topic(
                     topic.name(),
-                    topic.topicId().toString(),
+                    id,
                     replicationFactor(topic),
                     settings(info.config()),
                     inherited(info.config()),
-                    KafkaClients.partitions(topic).stream().map(logs::of).toList(),
-                    withRecords.contains(topic.name()) ? records(topic, info, logs, transactions) : List.of()));
+                    KafkaClients.partitions(topic).stream()
+                            .map(partition -> earlier.continued(id, partition.partition(), logs.of(partition)))
+                            .toList(),
+                    records));
         }
-        return earlier.continued(topics);
+        return topics;
     }
 
     /**
@@ -111,27 +128,32 @@ record TopicBackup(KafkaClients kafka, Brokers cluster, EarlierRuns earlier, Sho
         return !topic.config().entries().isEmpty();
     }
 
-    /** A missing topic whose records were saved is no typo, but a loss that {@link Succession} reports. */
-    private void requireKnown(Set<String> withRecords, Set<String> names) {
-        for (String name : withRecords) {
-            if (!names.contains(name) && !hasSavedRecords(name)) {
-                throw CommandException.usage("--save-records: the brokers show no topic " + name);
-            }
+    /** A deleted topic must not fail the runs for ever, unlike a typo. Its omission tells the later runs which it is. */
+    private void reportMissing(String name) {
+        String lack = "the backup lacks the records of " + name + ", because the brokers ";
+        String gone = lack + "no longer show that topic";
+        if (earlier.all
+                        .get()
+                        .anyMatch(run ->
+                                run.omissions().contains(gone) || namesIn(run).anyMatch(name::equals))
+                || namesIn(earlier.saved).anyMatch(name::equals)) {
+            shortfalls.tolerate(gone);
+        } else {
+            shortfalls.add(lack + "show no such topic. Correct --save-records");
         }
     }
 
-    private boolean hasSavedRecords(String name) {
-        return Stream.of(earlier.saved, earlier.newer)
-                .flatMap(backup -> backup.topics().stream())
-                .anyMatch(topic -> topic.name().equals(name) && !topic.records().isEmpty());
+    private static Stream<String> namesIn(SettingsBackup backup) {
+        return backup.topics().stream().map(SettingsBackup.Topic::name);
     }
 
-    /** Tells hidden topics from deleted ones, because Kafka's list omits both, and so do the groups' offsets. */
+    /**
+     * Tells hidden topics from deleted ones, because Kafka's list omits both, and so do the groups' offsets. A topic may
+     * have been deleted together with its ACLs, so it fails only the first run that misses it.
+     */
     private void reportHidden(Set<String> shown) {
-        List<String> gone = earlier.saved.topics().stream()
-                .map(SettingsBackup.Topic::name)
-                .filter(name -> !shown.contains(name))
-                .toList();
+        List<String> gone =
+                namesIn(earlier.latest).filter(name -> !shown.contains(name)).toList();
         Set<String> hidden = new TreeSet<>();
         for (List<String> batch : Iterables.partition(gone, KafkaClients.PER_REQUEST)) {
             kafka.admin().describeTopics(batch).topicNameValues().forEach((name, answer) -> {
@@ -146,18 +168,14 @@ record TopicBackup(KafkaClients kafka, Brokers cluster, EarlierRuns earlier, Sho
             });
         }
         if (!hidden.isEmpty()) {
-            shortfalls
-                    .concealed()
-                    .add("this login may no longer describe the topics " + Formats.some(hidden) + ". " + Acls.ADVICE);
+            shortfalls.add("this login may no longer describe the topics " + Formats.some(hidden) + ". " + Acls.ADVICE);
         }
     }
 
     private List<SettingsBackup.SavedRecord> records(
             TopicDescription topic, TopicInfo info, LogOffsets logs, Deadline transactions) {
         if (!info.cleanupPolicy().contains(TopicConfig.CLEANUP_POLICY_COMPACT)) {
-            throw CommandException.usage("--save-records: the topic " + topic.name()
-                    + " is not compacted, but only the latest record for each key would be saved. Enable"
-                    + " tiering for the topic instead");
+            return earlierRecords(topic, "the topic is not compacted. Enable tiering for it instead");
         }
         if (topic.partitions().stream()
                 .anyMatch(partition ->
@@ -167,15 +185,14 @@ record TopicBackup(KafkaClients kafka, Brokers cluster, EarlierRuns earlier, Sho
         try {
             return currentRecords(topic, logs, transactions);
         } catch (CommandException e) {
-            if (!CommandException.isRetriable(e)) {
-                throw e;
-            }
-            return earlierRecords(topic, "a leader does not serve them");
+            return earlierRecords(
+                    topic,
+                    CommandException.isRetriable(e) ? "a leader does not serve them" : String.valueOf(e.getMessage()));
         }
     }
 
     private List<SettingsBackup.SavedRecord> earlierRecords(TopicDescription topic, String why) {
-        shortfalls.outages().add("the backup lacks the current records of " + topic.name() + ", because " + why);
+        shortfalls.add("the backup lacks the current records of " + topic.name() + ", because " + why);
         return earlier.records(topic.topicId().toString());
     }
 
@@ -190,11 +207,13 @@ record TopicBackup(KafkaClients kafka, Brokers cluster, EarlierRuns earlier, Sho
             String lack = "the backup lacks the records of " + partition + " from offset " + stableEnd
                     + " on, because an open transaction hides them. Give --wait a longer time, or run"
                     + " 'kafka-transactions.sh find-hanging'";
-            (hasSavedRecords(topic.name()) ? shortfalls.concealed() : shortfalls.tolerated()).add(lack);
+            if (earlier.records(topic.topicId().toString()).isEmpty()) {
+                shortfalls.tolerate(lack);
+            } else {
+                shortfalls.add(lack);
+            }
         });
-        CompactedRecords records = new CompactedRecords(topic.name());
-        committed.forEach(KafkaClients.partitions(topic), records::add);
-        return records.toList();
+        return CompactedRecords.read(action -> committed.forEach(KafkaClients.partitions(topic), action));
     }
 
     /** Takes the minimum, because a partition has extra replicas while it is being reassigned. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
+import dev.shelfmark.tool.restore.files.BackupRuns;
 import dev.shelfmark.tool.restore.files.JsonFile;
 import dev.shelfmark.tool.restore.files.SettingsBackup;
 import dev.shelfmark.tool.support.failure.ExitCode;
@@ -16,16 +17,17 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Instant;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
@@ -35,9 +37,10 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which file a backup replaces during an outage, or after a loss. The offsets come from the shell's brokers, and the rest from a stand-in. */
+/** What a backup saves and keeps during an outage, or after a loss. The offsets come from the shell's brokers, and the rest from a stand-in. */
 final class BackupSettingsCommandTest {
 
     private static final String GROUPS = "__consumer_offsets";
@@ -48,12 +51,10 @@ final class BackupSettingsCommandTest {
 
     private final Shell shell;
     private final Path file;
-    private final Path incomplete;
 
     BackupSettingsCommandTest(@TempDir Path directory) throws IOException {
         shell = new Shell(directory);
         file = directory.resolve("my settings.json");
-        incomplete = directory.resolve("my settings.json.incomplete");
         broker.coordinates = true;
         broker.leaders.put("orders", List.of(1));
         broker.leaders.put(GROUPS, List.of(1, 1));
@@ -76,6 +77,18 @@ final class BackupSettingsCommandTest {
         return read(backup).topics().get(0).partitions().get(0);
     }
 
+    private Path latestRun() {
+        return new BackupRuns(file).nameOf(shell.now.toEpochMilli());
+    }
+
+    private List<Path> keptCopies() {
+        return new BackupRuns(file)
+                .dated().stream()
+                        .filter(run -> run.keptUntil() != null)
+                        .map(BackupRuns.Run::path)
+                        .toList();
+    }
+
     private void loseGroups() {
         broker.leaders.put(GROUPS, List.of(1, NO_LEADER));
     }
@@ -89,13 +102,13 @@ final class BackupSettingsCommandTest {
         Result result = backUp().exits(1);
 
         assertThat(file).hasBinaryContent(good);
-        assertThat(logIn(incomplete)).isEqualTo(logIn(file));
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(incomplete)))
+        assertThat(logIn(latestRun())).isEqualTo(logIn(file));
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(latestRun())))
                 .isEqualTo("rw-------");
         assertThat(result.warnings())
                 .containsExactly(
                         "warning: the backup lacks the log start offset of orders-0, because there is no leader");
-        assertThat(result.err()).contains("saved in " + incomplete);
+        assertThat(result.err()).contains("saved in " + latestRun());
     }
 
     @Test
@@ -104,8 +117,9 @@ final class BackupSettingsCommandTest {
         shell.brokers.leaderless.add("scratch");
         whenSettingsAreRead(() -> broker.leaders.remove("scratch"));
 
-        assertThat(backUp().exits(0).warnings()).isEmpty();
+        backUp().exits(0);
 
+        assertThat(read(file).omissions()).isEmpty();
         assertThat(read(file).topics()).extracting(SettingsBackup.Topic::name).containsExactly("orders");
     }
 
@@ -113,7 +127,7 @@ final class BackupSettingsCommandTest {
     void aTopicThatCannotBeDescribedIsLeftOutOnlyIfItIsNoLongerListed() {
         saveASecondTopic();
         broker.topicErrors.put("scratch", Errors.UNKNOWN_TOPIC_OR_PARTITION);
-        assertThat(backUp().exits(4).err()).contains("scratch is being created or deleted");
+        assertThat(backUp().exits(1).err()).contains("scratch, because it is being created or deleted");
         assertThat(read(file).topics()).hasSize(2);
         whenSettingsAreRead(() -> broker.leaders.remove("scratch"));
 
@@ -128,7 +142,7 @@ final class BackupSettingsCommandTest {
         shell.brokers.leaderless.add("scratch");
         whenSettingsAreRead(() -> broker.hidden.add("scratch"));
 
-        assertThat(backUp().exits(1).warnings()).singleElement().asString().contains("describe the topics scratch");
+        assertThat(backUp().exits(1).warnings()).first().asString().contains("describe the topics scratch");
 
         assertThat(read(file).topics()).hasSize(2);
     }
@@ -248,68 +262,6 @@ final class BackupSettingsCommandTest {
         assertThat(logIn(file)).isEqualTo(new SettingsBackup.Log(150, 200));
     }
 
-    @Test
-    void anUnreadableIncompleteFileStopsNoRunAndIsNotReplaced() throws IOException {
-        backUp().exits(0);
-        Files.writeString(incomplete, "{\"version\":3,");
-        Files.setLastModifiedTime(incomplete, FileTime.fromMillis(0));
-
-        assertThat(backUp().exits(0).warnings()).singleElement().asString().contains(incomplete + " is damaged");
-        loseGroups();
-        isKeptOut();
-
-        assertThat(Path.of(incomplete + ".19700101T000000.000Z")).hasContent("{\"version\":3,");
-    }
-
-    @Test
-    void acceptingALossKeepsTheStartsThatAKillHasSetBack() throws IOException {
-        refuseAShrunkLogBesideOneAtZero();
-
-        backUp("--accept-loss").exits(0);
-
-        assertThat(read(file).topics().get(0).partitions())
-                .containsExactly(new SettingsBackup.Log(150, 190), new SettingsBackup.Log(150, 210));
-    }
-
-    @Test
-    void onceALogWasEmptiedNoSavedStartHidesNewRecords() throws IOException {
-        refuseAShrunkLogBesideOneAtZero();
-        // Only a later run sees that this log was emptied.
-        shell.brokers.logRanges.put(ORDERS, new LogRange(0, 0, 160));
-        backUp().exits(1);
-        shell.brokers.logRanges.put(ORDERS, new LogRange(0, 0, 300));
-
-        backUp("--accept-loss").exits(0);
-
-        assertThat(read(file).topics().get(0).partitions())
-                .containsExactly(new SettingsBackup.Log(0, 300), new SettingsBackup.Log(0, 210));
-    }
-
-    @Test
-    void theRunThatAcceptsALossMayBeTheFirstToSeeAnEmptiedLog() {
-        TopicPartition busy = new TopicPartition("orders", 1);
-        broker.leaders.put("orders", List.of(1, 1));
-        shell.brokers.logRanges.put(busy, new LogRange(150, 0, 200));
-        backUp().exits(0);
-        shell.brokers.logRanges.put(ORDERS, new LogRange(0, 0, 10));
-        shell.brokers.logRanges.put(busy, new LogRange(0, 0, 300));
-
-        backUp("--accept-loss").exits(0);
-
-        assertThat(read(file).topics().get(0).partitions())
-                .containsExactly(new SettingsBackup.Log(0, 10), new SettingsBackup.Log(0, 300));
-    }
-
-    private void refuseAShrunkLogBesideOneAtZero() throws IOException {
-        TopicPartition second = new TopicPartition("orders", 1);
-        broker.leaders.put("orders", List.of(1, 1));
-        shell.brokers.logRanges.put(second, new LogRange(150, 0, 200));
-        backUp().exits(0);
-        shell.brokers.logRanges.put(ORDERS, new LogRange(100, 0, 190));
-        shell.brokers.logRanges.put(second, new LogRange(0, 0, 210));
-        isKeptOut();
-    }
-
     /** Kafka lists every group to a login that may describe the cluster. */
     @Test
     void aListedGroupThatIsHiddenFailsTheRunButLeavesAFirstBackup() {
@@ -324,95 +276,6 @@ final class BackupSettingsCommandTest {
 
         assertThat(read(file).groups()).containsOnlyKeys("shipping");
         assertThat(read(file).omissions()).singleElement().asString().contains("describe the groups billing.");
-    }
-
-    @Test
-    void anEmptiedClusterDoesNotReplaceAnIncompleteFirstBackup() throws IOException {
-        loseGroups();
-        backUp().exits(1);
-        broker.leaders.put(GROUPS, List.of(1, 1));
-        shell.brokers.logRanges.put(ORDERS, new LogRange(0, 0, 0));
-
-        assertThat(isKeptOut()).contains("at 0 instead of 200");
-    }
-
-    /** Release 0.9.10 leaves such a file after an outage. */
-    @Test
-    void anEmptiedClusterIsNoFirstBackupBesideAnIncompleteFile() throws IOException {
-        backUp().exits(0);
-        Files.move(file, incomplete);
-        shell.brokers.logRanges.put(ORDERS, new LogRange(0, 0, 0));
-
-        backUp().exits(1);
-
-        assertThat(file).doesNotExist();
-        assertThat(logIn(incomplete)).isEqualTo(new SettingsBackup.Log(150, 200));
-        backUp("--accept-loss").exits(0);
-    }
-
-    /** Lets another run's file appear while the next run is reading the cluster. */
-    private void appearsMeanwhile(Path target) throws IOException {
-        Path held = Files.move(target, target.resolveSibling("held"));
-        broker.onRequest = request -> {
-            if (request == ApiKeys.DESCRIBE_ACLS) {
-                assertThat(held.toFile().renameTo(target.toFile())).isTrue();
-            }
-        };
-    }
-
-    @Test
-    void anIncompleteFirstBackupDoesNotReplaceTheWholeOneOfAnOverlappingRun() throws IOException {
-        backUp().exits(0);
-        byte[] whole = Files.readAllBytes(file);
-        appearsMeanwhile(file);
-        loseGroups();
-
-        Result result = backUp().exits(1);
-
-        assertThat(file).hasBinaryContent(whole);
-        assertThat(result.err()).contains("another run");
-        broker.onRequest = request -> {};
-        broker.leaders.put(GROUPS, List.of(1, 1));
-        backUp().exits(0);
-    }
-
-    @Test
-    void aSlowRunDoesNotEndTheRefusalOfAnOverlappingOne() throws IOException {
-        backUp().exits(0);
-        shell.brokers.logRanges.put(ORDERS, new LogRange(0, 0, 0));
-        isKeptOut();
-        Path refused = Path.of(file + ".refused");
-        appearsMeanwhile(refused);
-        shell.brokers.logRanges.put(ORDERS, new LogRange(150, 0, 200));
-
-        assertThat(backUp().exits(1).err()).contains("another run");
-
-        assertThat(refused).exists();
-    }
-
-    @Test
-    void aLossIsRefusedUntilItIsAcceptedAlthoughTheLogHasGrownAgain() throws IOException {
-        backUp().exits(0);
-        shell.brokers.logRanges.put(ORDERS, new LogRange(0, 0, 0));
-        isKeptOut();
-        shell.brokers.logRanges.put(ORDERS, new LogRange(0, 0, 300));
-
-        assertThat(isKeptOut()).contains("at 0 instead of 200", "--accept-loss");
-
-        backUp("--accept-loss").exits(0);
-        assertThat(logIn(file)).as("the old start would hide new records").isEqualTo(new SettingsBackup.Log(0, 300));
-        backUp().exits(0);
-    }
-
-    @Test
-    void vanishedGroupsAreRememberedAlthoughOneHasCommittedAgain() throws IOException {
-        broker.groups.putAll(Map.of("billing", 160L, "shipping", 170L));
-        backUp().exits(0);
-        broker.groups.clear();
-        isKeptOut();
-        broker.groups.put("billing", 200L);
-
-        assertThat(isKeptOut()).contains("all groups have lost their offsets");
     }
 
     @ParameterizedTest
@@ -446,28 +309,6 @@ final class BackupSettingsCommandTest {
         assertThat(logIn(file)).isEqualTo(new SettingsBackup.Log(150, 900));
     }
 
-    @Test
-    void aLossThatOnlyTheIncompleteFileShowsKeepsBothFiles() throws IOException {
-        backUp().exits(0);
-        byte[] whole = Files.readAllBytes(file);
-        loseGroups();
-        shell.brokers.logRanges.put(ORDERS, new LogRange(150, 0, 900));
-        backUp().exits(1);
-        byte[] newer = Files.readAllBytes(incomplete);
-        broker.leaders.put(GROUPS, List.of(1, 1));
-
-        for (long end : List.of(300L, 1_000L)) {
-            shell.brokers.logRanges.put(ORDERS, new LogRange(0, 0, end));
-            assertThat(backUp().exits(1).err()).contains("at 300 instead of 900");
-            assertThat(file).hasBinaryContent(whole);
-            assertThat(incomplete).hasBinaryContent(newer);
-        }
-
-        backUp("--accept-loss").exits(0);
-        assertThat(Path.of(file + ".20260503T101630.000Z")).hasBinaryContent(whole);
-        assertThat(Path.of(file + ".20260503T101730.000Z")).hasBinaryContent(newer);
-    }
-
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aLeaderThatComesOrGoesWhileTheGroupsAreListedCountsAsMissing(boolean comes) {
@@ -488,7 +329,6 @@ final class BackupSettingsCommandTest {
         assertThat(backUp().exits(0).warnings()).singleElement().asString().contains("orders-0", "where the log ends");
 
         assertThat(logIn(file)).isEqualTo(SettingsBackup.Log.withoutEnd(150));
-        assertThat(incomplete).doesNotExist();
     }
 
     /** Runs a backup that must leave the file alone, and returns its errors. */
@@ -496,26 +336,8 @@ final class BackupSettingsCommandTest {
         byte[] good = Files.readAllBytes(file);
         Result result = backUp();
         assertThat(file).hasBinaryContent(good);
-        assertThat(read(incomplete).takenAtMs()).isEqualTo(shell.now.toEpochMilli());
+        assertThat(read(latestRun()).takenAtMs()).isEqualTo(shell.now.toEpochMilli());
         return result.exits(1).err();
-    }
-
-    @Test
-    void aLogThatHasShrunkIsSavedOnlyByTheAdvisedCommand() throws IOException {
-        backUp().exits(0);
-        byte[] good = Files.readAllBytes(file);
-        shell.brokers.logRanges.put(ORDERS, new LogRange(0, 0, 3));
-
-        assertThat(isKeptOut())
-                .contains("orders-0 (at 3 instead of 200)")
-                .contains(" shelfmark backup-settings --bootstrap-server " + broker.address() + " '--file=" + file
-                        + "' --accept-loss\n");
-
-        backUp("--accept-loss").exits(0);
-        assertThat(logIn(file)).isEqualTo(new SettingsBackup.Log(0, 3));
-        assertThat(read(file).omissions()).isEmpty();
-        assertThat(Path.of(file + ".20260503T101630.000Z")).hasBinaryContent(good);
-        backUp().exits(0);
     }
 
     @Test
@@ -526,7 +348,7 @@ final class BackupSettingsCommandTest {
         shell.brokers.unanswered.clear();
         shell.brokers.logRanges.put(ORDERS, new LogRange(150, 0, 180));
 
-        assertThat(isKeptOut()).contains("at 180 instead of 200");
+        assertThat(backUp().exits(0).err()).contains("orders-0 ends at 180");
     }
 
     @Test
@@ -539,73 +361,6 @@ final class BackupSettingsCommandTest {
         assertThat(backUp().exits(0).warnings()).isEmpty();
 
         assertThat(logIn(file)).isEqualTo(new SettingsBackup.Log(200, 210));
-    }
-
-    @Test
-    void oneGroupMayGoButNotAll() throws IOException {
-        broker.groups.put("billing", 160L);
-        broker.groups.put("shipping", 170L);
-        backUp().exits(0);
-        broker.groups.remove("shipping");
-        backUp().exits(0);
-        assertThat(read(file).groups()).containsOnlyKeys("billing");
-
-        broker.groups.clear();
-
-        assertThat(isKeptOut()).contains("all groups have lost their offsets", "--accept-loss");
-    }
-
-    /** Gives each partition of the groups' topic a first record of this time. */
-    private void groupsLogBegins(Instant time) {
-        for (int number = 0; number < 2; number++) {
-            shell.brokers.timestamps.put(
-                    new TopicPartition(GROUPS, number), new TreeSet<>(Set.of(time.toEpochMilli())));
-        }
-    }
-
-    @Test
-    void theOnlyGroupMayNotGoTogetherWithItsLog() throws IOException {
-        broker.groups.put("billing", 160L);
-        backUp().exits(0);
-        broker.groups.clear();
-        groupsLogBegins(shell.now.plusSeconds(1));
-        assertThat(isKeptOut()).contains("all groups have lost their offsets");
-    }
-
-    @Test
-    void theOnlyGroupMayGoIfItsLogHasSurvived() {
-        groupsLogBegins(shell.now);
-        broker.groups.put("billing", 160L);
-        backUp().exits(0);
-        broker.groups.clear();
-
-        backUp().exits(0);
-
-        assertThat(read(file).groups()).isEmpty();
-    }
-
-    @Test
-    void severalGroupsMayNotAllGoAtOnce() throws IOException {
-        groupsLogBegins(shell.now);
-        broker.groups.putAll(Map.of("billing", 160L, "shipping", 170L));
-        backUp().exits(0);
-        broker.groups.clear();
-
-        assertThat(isKeptOut()).contains("all groups have lost their offsets");
-    }
-
-    @Test
-    void theOnlyTopicMayGoUnlessTheClusterWasFormattedAgain() throws IOException {
-        Instant longAgo = shell.now;
-        backUp().exits(0);
-        broker.leaders.remove("orders");
-        groupsLogBegins(shell.now.plusSeconds(1));
-        assertThat(isKeptOut()).contains("none of the saved topics");
-
-        groupsLogBegins(longAgo);
-        backUp().exits(0);
-
-        assertThat(read(file).topics()).isEmpty();
     }
 
     @Test
@@ -649,6 +404,7 @@ final class BackupSettingsCommandTest {
         broker.onRequest = request -> broker.coordinates = broker.requests.count(ApiKeys.OFFSET_FETCH) < 2;
 
         assertThat(isKeptOut()).contains("groups billing, because their coordinator does not answer");
+        assertThat(isKeptOut()).as("although the previous run lacks it too").contains("groups billing");
     }
 
     @Test
@@ -664,32 +420,9 @@ final class BackupSettingsCommandTest {
         broker.hidden.addAll(List.of("payments", "billing"));
 
         assertThat(isKeptOut()).contains("describe the topics payments.", "describe the groups billing.");
-        assertThat(backUp("--accept-loss").exits(0).out()).contains("kept the previous backup");
-        assertThat(read(file).omissions()).as("a restore stops at these").hasSize(2);
-    }
-
-    @Test
-    void anOutageCannotBeAccepted() {
+        // They may have been deleted together with their ACLs.
         backUp().exits(0);
-        long good = shell.now.toEpochMilli();
-        loseGroups();
-
-        backUp("--accept-loss").exits(1);
-
-        assertThat(read(file).takenAtMs()).isEqualTo(good);
-    }
-
-    @Test
-    void anEmptiedClusterDoesNotReplaceTheBackupOfALongOutage() {
-        backUp().exits(0);
-        loseGroups();
-        shell.brokers.logRanges.put(ORDERS, new LogRange(150, 0, 900));
-        backUp().exits(1);
-        shell.brokers.logRanges.put(ORDERS, new LogRange(0, 0, 0));
-
-        assertThat(backUp().exits(1).err()).contains("so it was not saved");
-
-        assertThat(logIn(incomplete)).isEqualTo(new SettingsBackup.Log(150, 900));
+        assertThat(read(file).groups()).containsOnlyKeys("shipping");
     }
 
     /** A position that is newer than the saved state would make an application skip the records in between. */
@@ -742,43 +475,223 @@ final class BackupSettingsCommandTest {
     }
 
     @Test
-    void eachFileIsReplacedOnlyByItsOwnKind() {
+    void everyRunIsSavedUnderItsTime() throws IOException {
+        backUp().exits(0);
+        byte[] first = Files.readAllBytes(file);
+        backUp().exits(0);
+
+        assertThat(Path.of(file + ".2026-05-03T101630.000Z")).hasBinaryContent(first);
+        assertThat(Path.of(file + ".2026-05-03T101730.000Z")).hasSameBinaryContentAs(file);
+        assertThat(new BackupRuns(file).all()).hasSize(2);
+    }
+
+    @Test
+    void theTimerGoesOnAfterTheLastGroupsHaveGone() throws IOException {
+        broker.groups.putAll(Map.of("billing", 160L, "shipping", 170L));
+        backUp().exits(0);
+        byte[] good = Files.readAllBytes(file);
+        broker.groups.clear();
+        Path kept = Path.of(file + ".2026-05-03T101630.000Z.kept-until-2026-06-03");
+
+        assertThat(backUp().exits(0).warnings()).singleElement().asString().contains("groups", kept.toString());
+
+        broker.groups.put("invoices", 180L);
+        assertThat(backUp().exits(0).warnings()).isEmpty();
+        assertThat(read(file).groups()).containsOnlyKeys("invoices");
+        assertThat(kept).hasBinaryContent(good);
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(kept)))
+                .isEqualTo("rw-------");
+    }
+
+    @Test
+    void aPredecessorStaysForAMonthFromTheLossHoweverOldItIs() {
+        broker.groups.putAll(Map.of("billing", 160L, "invoices", 165L, "shipping", 170L));
+        backUp().exits(0);
+        broker.groups.keySet().retainAll(Set.of("billing"));
+        shell.now = shell.now.plus(Duration.ofDays(100));
+
+        assertThat(backUp().exits(0).err()).contains("1 instead of 3 groups");
+
+        shell.now = shell.now.plus(Duration.ofDays(31));
+        backUp().exits(0);
+        assertThat(keptCopies()).map(path -> read(path).groups().size()).containsExactly(3);
+        shell.now = shell.now.plus(Duration.ofDays(1));
+        backUp().exits(0);
+        assertThat(keptCopies()).isEmpty();
+    }
+
+    @Test
+    void anOutageThatHidesGroupsUsesUpNoKeptCopy() throws IOException {
+        broker.groups.put("billing", 160L);
+        backUp().exits(0);
+        broker.unlisted.add("billing");
+        broker.leaders.put(GROUPS, List.of(NO_LEADER, NO_LEADER));
+
+        isKeptOut();
+
+        assertThat(keptCopies()).isEmpty();
+    }
+
+    @Test
+    void aLossAfterALongOutageKeepsTheLastWholeRunAndTheLastRun() {
         backUp().exits(0);
         loseGroups();
-        backUp().exits(1);
-        backUp().exits(1);
-        long duringTheOutage = shell.now.toEpochMilli();
+        shell.brokers.logRanges.put(ORDERS, new LogRange(150, 0, 900));
+        for (int week = 0; week < 7; week++) {
+            shell.now = shell.now.plus(Duration.ofDays(7));
+            backUp().exits(1);
+        }
+        broker.leaders.put(GROUPS, List.of(1, 1));
+        shell.brokers.logRanges.put(ORDERS, new LogRange(0, 0, 0));
+
+        backUp().exits(0);
+
+        assertThat(keptCopies()).map(path -> logIn(path).end()).containsExactly(900L, 200L);
+    }
+
+    @Test
+    void aLogThatLosesItsEndCostsNoOtherLogItsStart() {
+        TopicPartition other = new TopicPartition("orders", 1);
+        broker.leaders.put("orders", List.of(1, 1));
+        shell.brokers.logRanges.put(other, new LogRange(0, 0, 50));
+        backUp().exits(0);
+        shell.brokers.logRanges.put(ORDERS, new LogRange(0, 0, 200));
+        shell.brokers.logRanges.put(other, new LogRange(0, 0, 45));
+
+        backUp().exits(0);
+
+        assertThat(read(file).topics().get(0).partitions())
+                .containsExactly(new SettingsBackup.Log(150, 200), new SettingsBackup.Log(0, 45));
+    }
+
+    @Test
+    void theOldStartOfALogThatWasEmptiedDuringAnOutageHidesNoNewRecords() {
+        backUp().exits(0);
+        loseGroups();
+        for (long end : List.of(10L, 300L)) {
+            shell.brokers.logRanges.put(ORDERS, new LogRange(0, 0, end));
+            backUp().exits(1);
+        }
         broker.leaders.put(GROUPS, List.of(1, 1));
 
         backUp().exits(0);
 
-        assertThat(read(incomplete).takenAtMs()).isEqualTo(duringTheOutage);
-        assertThat(read(file).takenAtMs()).isEqualTo(shell.now.toEpochMilli());
+        assertThat(logIn(file)).isEqualTo(new SettingsBackup.Log(0, 300));
     }
 
     @Test
-    void anotherClusterReplacesNoIncompleteBackup() throws IOException {
-        loseGroups();
-        backUp().exits(1);
-        Files.move(file, incomplete);
-        byte[] onlyBackup = Files.readAllBytes(incomplete);
-        broker.clusterId = "another";
-        backUp().exits(1);
-        assertThat(read(file).clusterId()).isEqualTo("another");
+    void aTieredEndIsKeptUntilTheLogStartPassesIt() {
+        var saved = new SettingsBackup.Log(0, 10, 8);
 
-        assertThat(backUp().exits(1).err()).contains(incomplete + " is the backup of cluster c,");
-
-        assertThat(incomplete).hasBinaryContent(onlyBackup);
+        assertThat(EarlierRuns.continued(saved, new SettingsBackup.Log(4, 12, 0))
+                        .tieredEnd())
+                .isEqualTo(8);
+        assertThat(EarlierRuns.continued(saved, new SettingsBackup.Log(8, 12, 8))
+                        .tieredEnd())
+                .isEqualTo(-1);
     }
 
     @Test
-    void anotherClusterLeavesNoIncompleteBackupBesideOurs() {
+    void aDeletedTopicOfSaveRecordsFailsNoRunButATypoFailsAll() {
+        saveASecondTopic();
+        broker.leaders.remove("scratch");
+
+        for (int week = 0; week < 7; week++) {
+            shell.now = shell.now.plus(Duration.ofDays(7));
+            assertThat(backUp("--save-records=scratch").exits(0).err()).contains("no longer show that topic");
+        }
+        for (int run = 0; run < 2; run++) {
+            assertThat(backUp("--save-records=scartch").exits(1).err()).contains("Correct --save-records");
+            assertThat(read(latestRun()).topics()).hasSize(1);
+        }
+    }
+
+    @Test
+    void recordsThatCannotBeSavedCostNothingElse() {
+        broker.groups.put("billing", 160L);
+
+        backUp("--save-records=orders").exits(1);
+
+        assertThat(read(file).groups()).containsOnlyKeys("billing");
+        assertThat(read(file).omissions()).singleElement().asString().contains("records of orders", "not compacted");
+    }
+
+    @Test
+    void aRunThatIsOvertakenSavesNothing() throws IOException {
+        backUp().exits(0);
+        byte[] good = Files.readAllBytes(file);
+        Path ofTheOther = latestRun();
+        Path held = Files.move(ofTheOther, file.resolveSibling("held"));
+        whenSettingsAreRead(() -> held.toFile().renameTo(ofTheOther.toFile()));
+
+        assertThat(backUp().exits(1).err()).contains("another run");
+
+        assertThat(file).hasBinaryContent(good);
+        backUp().exits(0);
+    }
+
+    @Test
+    void aDamagedRunStopsNoBackup() throws IOException {
         backUp().exits(0);
         loseGroups();
+        backUp().exits(1);
+        Path damaged = Files.writeString(latestRun(), "{\"version\":3,");
+        broker.leaders.put(GROUPS, List.of(1, 1));
+
+        assertThat(backUp().exits(0).warnings()).singleElement().asString().contains(damaged + " is damaged");
+    }
+
+    @Test
+    void anotherClusterNeitherReplacesNorThinsOutOurRuns() throws IOException {
+        backUp().exits(0);
+        Path run = latestRun();
         broker.clusterId = "another";
+        assertThat(backUp().exits(1).err()).contains(file + " is the backup of cluster c,");
+        Files.delete(file);
 
-        assertThat(backUp().exits(1).err()).contains(file + " is the backup of cluster c,", ".incomplete file");
+        assertThat(backUp().exits(1).err()).contains(run + " is the backup of cluster c,");
 
-        assertThat(incomplete).doesNotExist();
+        assertThat(new BackupRuns(file).all()).containsExactly(run);
+    }
+
+    /** Each bit says whether one of the files exists. */
+    @ParameterizedTest
+    @CsvSource({"2, 1", "2, 2", "2, 3", "3, 1", "3, 3", "3, 7", "3, 14", "3, 15", "3, 17"})
+    void theFilesOfEarlierReleasesAllStay(int format, int present) throws IOException {
+        String json = """
+                {"version": %s, "clusterId": "c", "bootstrapServers": "", "takenAtMs": %s, "acls": [], "quotas": [],
+                 "groups": {}, %s "topics": [{"name": "orders", "id": "%s", "replicationFactor": 1, "config": {},
+                 "inherited": [], "records": [], "partitions": [{"start": 160, "end": 170%s}]}]}
+                """;
+        LongFunction<String> backup = time -> json.formatted(
+                format,
+                time,
+                format == 2 ? "" : "\"shareGroups\": {}, \"shareGroupSettings\": {}, \"omissions\": [],",
+                new Uuid(1, "orders".hashCode()),
+                format == 2 ? "" : ", \"tieredEnd\": -1");
+        List<Map.Entry<String, String>> files = List.of(
+                Map.entry("", backup.apply(2_000)),
+                Map.entry(".incomplete", backup.apply(3_000)),
+                Map.entry(".refused", "{\"version\":3,\"atMs\":3000,\"losses\":[\"a\"],\"hasEmptiedLogs\":false}"),
+                Map.entry(".19700101T000001.000Z", backup.apply(1_000)),
+                Map.entry(".incomplete", "{\"version\":3,"));
+        List<String> contents = new ArrayList<>();
+        for (int bit = 0; bit < files.size(); bit++) {
+            if ((present >> bit & 1) == 1) {
+                Files.writeString(
+                        Path.of(file + files.get(bit).getKey()), files.get(bit).getValue());
+                contents.add(files.get(bit).getValue());
+            }
+        }
+
+        for (int week = 0; week < 7; week++) {
+            backUp().exits(0);
+            shell.now = shell.now.plus(Duration.ofDays(7));
+        }
+
+        assertThat(logIn(file)).isEqualTo(new SettingsBackup.Log(160, 200));
+        try (Stream<Path> left = Files.list(file.resolveSibling("."))) {
+            assertThat(left).map(Files::readString).containsAll(contents);
+        }
     }
 }

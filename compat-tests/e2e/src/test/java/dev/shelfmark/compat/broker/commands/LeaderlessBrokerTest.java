@@ -12,6 +12,7 @@ import dev.shelfmark.compat.broker.TieredTopic;
 import dev.shelfmark.compat.broker.TopicSpec;
 import dev.shelfmark.compat.broker.monitor.RunningMonitor;
 import dev.shelfmark.servers.Ports;
+import dev.shelfmark.tool.restore.files.BackupRuns;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -113,7 +114,6 @@ final class LeaderlessBrokerTest {
                 Kafka.answer(committed.all(), "committing offsets");
             }
             Path file = directory.resolve("settings.json");
-            Path incomplete = directory.resolve("settings.json.incomplete");
             backUp(cluster, file).exits(0);
             byte[] good = Files.readAllBytes(file);
 
@@ -123,6 +123,7 @@ final class LeaderlessBrokerTest {
                     .contains(
                             "lacks the log start offset of orders-0", "groups that are stored in __consumer_offsets-");
             assertThat(file).hasBinaryContent(good);
+            Path incomplete = new BackupRuns(file).dated().get(0).path();
             assertThat(JSON.readTree(incomplete.toFile()).path("groups").size()).isBetween(1, GROUPS - 1);
 
             cluster.broker(2).start();

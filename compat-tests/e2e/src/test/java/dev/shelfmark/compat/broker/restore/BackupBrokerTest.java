@@ -13,6 +13,7 @@ import dev.shelfmark.compat.broker.TopicSpec;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.broker.restore.LostCluster.Step;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
+import dev.shelfmark.tool.restore.files.BackupRuns;
 import dev.shelfmark.tool.support.console.Json;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -81,6 +82,7 @@ class BackupBrokerTest {
             drill.runApplications();
             drill.backUpAroundTransactions();
             drill.backUpTheEmptiedBrokers();
+            drill.chooseTheBackup();
             drill.restoreInSeveralAttempts();
             drill.compareWhatApplicationsReceive();
             drill.resumeRetention();
@@ -96,6 +98,7 @@ class BackupBrokerTest {
         private final TieredTopic schemas;
         private final TieredTopic wide;
         private long tieredEnd;
+        private Path good = Path.of("");
 
         Drill(TestCluster cluster, JdbcCatalogue catalogue) throws IOException {
             this.cluster = cluster;
@@ -156,9 +159,6 @@ class BackupBrokerTest {
                 assertThat(lost.run(Step.BACKUP, RECORDS, "--wait=1s").exits(1).output())
                         .contains("open transaction");
                 assertThat(file).hasBinaryContent(first);
-                lost.run(Step.BACKUP, RECORDS, "--wait=1s", "--accept-loss").exits(0);
-                assertThat(Json.MAPPER.readTree(file.toFile()).path("omissions").toString())
-                        .contains("open transaction");
 
                 // From now on, a transaction is nearly always open, but each one ends.
                 AtomicBoolean isSaved = new AtomicBoolean();
@@ -188,7 +188,9 @@ class BackupBrokerTest {
 
         /** The controller survives, so the topics keep their ids. */
         void backUpTheEmptiedBrokers() throws IOException {
-            byte[] good = Files.readAllBytes(file);
+            // As if the topic had outgrown its limit by a few segments.
+            good = new BackupRuns(file).nameOf(BackupRuns.read(file).takenAtMs());
+            Files.writeString(good, Files.readString(good).replace("777000777", "12000"));
             cluster.brokers().forEach(Broker::stop);
             // With a catalogue, the empty leader would delete the tiered segments.
             catalogue.stop();
@@ -202,22 +204,39 @@ class BackupBrokerTest {
                 // Kafka elects an emptied broker by itself only in some cases.
                 Kafka.answer(
                         cluster.admin().electLeaders(ElectionType.UNCLEAN, null).partitions(), "an election");
-                assertThat(lost.run(Step.BACKUP, RECORDS).exits(1).output())
-                        .contains("orders-0 (at 0 instead of 200)", "all groups have lost", "--accept-loss");
+                lost.run(Step.BACKUP, RECORDS).exits(0);
+                assertThat(BackupRuns.read(file).topics().stream()
+                                .filter(topic -> topic.name().equals("orders")))
+                        .map(topic -> topic.log(0).end())
+                        .containsExactly(0L);
             });
-            assertThat(file).hasBinaryContent(good);
+            commit("billing", orders.partition(0), 0);
+            // These are enough to thin out every ordinary run but the hour's first.
+            for (int run = 0; run < 5; run++) {
+                lost.run(Step.BACKUP, RECORDS).exits(0);
+            }
+            assertThat(BackupRuns.read(file).groups()).containsOnlyKeys("billing");
             lost.loseDisks();
             catalogue.resume();
         }
 
-        void restoreInSeveralAttempts() throws Exception {
-            // As if the topic had outgrown its limit by a few segments.
-            Files.writeString(file, Files.readString(file).replace("777000777", "12000"));
+        void chooseTheBackup() throws Exception {
             catalogue.server().dropDatabase(JdbcCatalogue.DATABASE);
             catalogue.createDatabase(JdbcCatalogue.DATABASE);
             lost.run(Step.SCHEMA).exits(0);
             lost.repair();
-            lost.run(Step.WRITE, "--wait=1s").exits(0);
+
+            List<String> candidates = advised(lost.run(Step.WRITE, "--wait=1s").exits(1));
+            assertThat(runAdvised(candidates.get(0)).exits(1).output()).contains("may date from after the loss");
+            // The runs in between, if there are any, are from the outage.
+            runAdvised(candidates.stream()
+                            .filter(command -> command.contains(good.toString()))
+                            .findFirst()
+                            .orElseThrow())
+                    .exits(0);
+        }
+
+        void restoreInSeveralAttempts() throws Exception {
             lost.copyDirectories();
             lost.startNodes();
             cluster.brokers().forEach(cluster::awaitUp);
@@ -302,17 +321,23 @@ class BackupBrokerTest {
             }
         }
 
-        /** Runs the advised command, whose arguments need no quotes here. */
         private static ShelfmarkCommand.Result follow(ShelfmarkCommand.Result result) {
-            List<String> commands = result.output()
+            assertThat(advised(result)).hasSize(1);
+            return runAdvised(advised(result).get(0));
+        }
+
+        private static List<String> advised(ShelfmarkCommand.Result result) {
+            return result.output()
                     .lines()
                     .map(String::strip)
                     .filter(line -> line.startsWith("shelfmark restore"))
                     .toList();
-            assertThat(commands).hasSize(1);
+        }
+
+        /** The arguments need no quotes here. */
+        private static ShelfmarkCommand.Result runAdvised(String command) {
             ShelfmarkCommand.Result next = ShelfmarkCommand.inProcess(
-                    Clock.systemUTC(),
-                    commands.get(0).substring("shelfmark ".length()).split(" ", -1));
+                    Clock.systemUTC(), command.substring("shelfmark ".length()).split(" ", -1));
             System.out.println(next.output());
             return next;
         }

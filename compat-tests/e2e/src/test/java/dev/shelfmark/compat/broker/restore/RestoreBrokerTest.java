@@ -229,7 +229,7 @@ class RestoreBrokerTest {
 
             String timer = lost.loginAs(TIMER);
             assertThat(lost.run(Step.BACKUP, timer, "--save-records=orders")
-                            .exits(2)
+                            .exits(1)
                             .output())
                     .contains("not compacted");
             lost.run(Step.BACKUP, timer, "--save-records=_schemas").exits(0);
@@ -435,7 +435,7 @@ class RestoreBrokerTest {
                         .containsEntry("retention.ms", SIX_HOURS_MS)
                         .containsEntry("local.retention.ms", "-2");
             });
-            assertThat(lost.run(Step.BACKUP, admin).exits(1).output()).contains("Move the file away");
+            assertThat(lost.run(Step.BACKUP, admin).exits(1).output()).contains("Choose another file name");
         }
 
         /** Waits until all closed segments of a partition are tiered, notes where they end, and returns that. */

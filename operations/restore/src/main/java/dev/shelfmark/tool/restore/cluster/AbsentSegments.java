@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.restore.cluster;
 
-import dev.shelfmark.tool.restore.cluster.Choices.Loss;
 import dev.shelfmark.tool.storage.reader.OffsetRange;
 import dev.shelfmark.tool.support.groups.PassingPlugin;
 import java.util.ArrayList;
@@ -21,7 +20,7 @@ final class AbsentSegments {
             row.lost().missingStart().ifPresent(offsets -> atStart.add(describe(row, offsets)));
             row.lost().missingLater().forEach(offsets -> later.add(describe(row, offsets)));
         }
-        if (choices.accepted().contains(Loss.LATER_START)) {
+        if (choices.acceptGaps || choices.acceptLaterStart) {
             atStart.forEach(offsets -> remarks.note("given up before the first segment", offsets));
         } else {
             remarks.stop(
@@ -29,7 +28,7 @@ final class AbsentSegments {
                     atStart,
                     BRING_BACK + "If they are gone for good, add:\n--accept-later-start");
         }
-        if (choices.accepted().contains(Loss.GAPS)) {
+        if (choices.acceptGaps) {
             later.forEach(offsets -> remarks.note("given up after the first segment", offsets));
             rows.stream()
                     .filter(row -> !row.lost().gaps().isEmpty())

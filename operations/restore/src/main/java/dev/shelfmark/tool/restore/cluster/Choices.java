@@ -1,35 +1,68 @@
 package dev.shelfmark.tool.restore.cluster;
 
-import dev.shelfmark.tool.restore.files.SettingsBackup;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
 
-/**
- * What the operator has decided where the backup and the catalogue leave a doubt.
- *
- * @param excluded the names or ids of topics to leave out
- * @param included the names or ids of topics whose segments are restored although the backup does not vouch for them
- * @param partitionCounts the number of partitions, by topic name
- * @param shareGroups the share groups that a {@link SettingsBackup} of format 2 lacks; null if the operator has not said
- */
-record Choices(
-        Set<String> excluded,
-        Set<String> included,
-        Map<String, Integer> partitionCounts,
-        @Nullable Set<String> shareGroups,
-        Set<Loss> accepted) {
+/** The options with which the operator decides where the backup and the catalogue leave a doubt. */
+final class Choices {
+    @Option(
+            names = "--exclude",
+            split = ",",
+            paramLabel = "TOPIC",
+            description = "Leave out the topics with these names or ids.")
+    Set<String> excluded = new HashSet<>();
 
-    static final Choices NONE = new Choices(Set.of(), Set.of(), Map.of(), null, Set.of());
+    @Option(
+            names = "--include",
+            split = ",",
+            paramLabel = "TOPIC",
+            description =
+                    "Restore the segments of the topics with these names or ids, although the backup does not vouch for them.")
+    Set<String> included = new HashSet<>();
 
-    /** What a restore gives up only if the operator accepts it. */
-    enum Loss {
-        /** Tiered records before the first segment, or all of a partition's. */
-        LATER_START,
-        /** Tiered records between segments, or after the last one. */
-        GAPS,
-        FEWER_REPLICAS,
-        /** Whatever the backup says that it lacks. */
-        INCOMPLETE_BACKUP
-    }
+    @Option(
+            names = "--partitions",
+            split = ",",
+            paramLabel = "TOPIC=N",
+            description = "The number of partitions that a topic had, if the backup does not show it.")
+    Map<String, Integer> partitionCounts = new HashMap<>();
+
+    @Option(
+            names = "--accept-gaps",
+            description =
+                    "Also restore partitions that lack segments in the middle or at the end. Implies --accept-later-start.")
+    boolean acceptGaps;
+
+    @Option(
+            names = "--accept-later-start",
+            description = "Also restore partitions that lack their first segments, or all of them, even if"
+                    + " neither the backup, the catalogue nor the saved retention explains why.")
+    boolean acceptLaterStart;
+
+    @Option(
+            names = "--accept-fewer-replicas",
+            description = "Also restore topics that had more replicas than the new cluster has brokers.")
+    boolean acceptFewerReplicas;
+
+    @Option(
+            names = "--accept-incomplete-backup",
+            description = "Use a backup that lacks something, such as the groups that an outage was hiding.")
+    boolean acceptIncompleteBackup;
+
+    @Option(
+            names = BackupChoice.TRUST,
+            description = "Use the backup although another has markedly more, or it may date from after the loss.")
+    boolean trustBackup;
+
+    @Option(
+            names = "--share-groups",
+            split = ",",
+            paramLabel = "GROUP",
+            description = "The share groups whose offsets the backup lacks, or none. They receive all records again.")
+    @Nullable
+    Set<String> shareGroups;
 }

@@ -22,6 +22,9 @@ final class LostTopic {
     /** Null if the topic is not in the backup. */
     final SettingsBackup.@Nullable Topic saved;
 
+    /** Whether a log in the backup ends before offsets that had been tiered by then, as it does after a loss. */
+    volatile boolean isSavedShorterThanTiered;
+
     private final long backupMs;
     private final Instant now;
     private final NavigableMap<Integer, LostPartition> found = new ConcurrentSkipListMap<>();
@@ -37,6 +40,12 @@ final class LostTopic {
     /** Adds a partition that the catalogue has. */
     void add(int number, TieredLog log, Supplier<List<SegmentRecord>> allRows) {
         found.put(number, examine(number, log, allRows));
+        SettingsBackup.Log before = savedLog(number);
+        if (before.hasEnd()
+                && log.lineage().segments().stream()
+                        .anyMatch(row -> row.eventTimestampMs() < backupMs && row.endOffset() >= before.end())) {
+            isSavedShorterThanTiered = true;
+        }
     }
 
     /** Returns a partition, whether or not the catalogue has it. */
@@ -57,9 +66,7 @@ final class LostTopic {
     }
 
     SettingsBackup.Log savedLog(int number) {
-        return saved != null && number < savedPartitions()
-                ? saved.partitions().get(number)
-                : SettingsBackup.Log.UNKNOWN;
+        return saved == null ? SettingsBackup.Log.UNKNOWN : saved.log(number);
     }
 
     int savedPartitions() {

@@ -5,6 +5,7 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.restore.files.JsonFile;
 import dev.shelfmark.tool.restore.files.Plan;
 import dev.shelfmark.tool.restore.files.SettingsBackup;
+import dev.shelfmark.tool.support.cli.CommandKeys;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -52,7 +53,7 @@ final class Planner {
         List<Plan.Topic> topics = TopicSelection.choose(lost, choices, remarks).stream()
                 .map(this::topic)
                 .toList();
-        for (String name : choices.partitionCounts().keySet()) {
+        for (String name : choices.partitionCounts.keySet()) {
             if (lost.all().stream().noneMatch(topic -> topic.name.equals(name))) {
                 throw CommandException.usage("--partitions: the cluster has no topic " + name);
             }
@@ -82,7 +83,7 @@ final class Planner {
     }
 
     private Plan.Topic topic(LostTopic topic) {
-        boolean isCompacted = topic.isCompacted() && !topic.isAmong(choices.included());
+        boolean isCompacted = topic.isCompacted() && !topic.isAmong(choices.included);
         boolean hasSegments = topic.hasSegments() && !isCompacted;
         if (topic.hasSegments() && isCompacted) {
             remarks.note(
@@ -131,7 +132,7 @@ final class Planner {
         lastSegments.add(KafkaMapping.segment(new TopicIdPartition(Uuid.fromString(topic.id), partition.name()), last));
         if (partition.number() < topic.savedPartitions()
                 && source.saved().equals(SettingsBackup.Log.UNKNOWN)
-                && !topic.isAmong(choices.included())) {
+                && !topic.isAmong(choices.included)) {
             withoutSavedStart.add(topic.name);
         }
     }
@@ -152,7 +153,7 @@ final class Planner {
 
     private int partitionCount(LostTopic topic) {
         int known = Math.toIntExact(topic.knownPartitions());
-        Integer given = choices.partitionCounts().get(topic.name);
+        Integer given = choices.partitionCounts.get(topic.name);
         if (given == null) {
             if (known > topic.savedPartitions()) {
                 guessedPartitions.add(topic.name + "=" + known);
@@ -168,14 +169,15 @@ final class Planner {
 
     /** A share group without an offset starts at the log's end by default, so a named one gets every record instead. */
     private Map<String, Map<String, String>> shareGroupSettings() {
-        Set<String> named = choices.shareGroups();
+        Set<String> named = choices.shareGroups;
         if (named == null && backup.version() < JsonFile.VERSION) {
-            remarks.stop(
-                    "The backup's format has no share groups, so they would skip the restored records. Name them in"
-                            + " --share-groups, and they receive all records again. If there were none, add:\n--share-groups=none");
+            // No line to paste, because only the operator knows the names, and "none" would lose their records.
+            remarks.stop("The backup's format has no share groups, so they would skip the restored records. Find out"
+                    + " whether any application used one. The value none is right only if none did. Otherwise,"
+                    + " name the groups in --share-groups, so that they receive all records again.");
         }
         Map<String, Map<String, String>> all = new TreeMap<>(backup.shareGroupSettings());
-        for (String group : named == null ? Set.<String>of() : named) {
+        for (String group : named == null || named.equals(Set.of(CommandKeys.NONE)) ? Set.<String>of() : named) {
             Map<String, String> own = new TreeMap<>(all.getOrDefault(group, Map.of()));
             own.put("share.auto.offset.reset", "earliest");
             all.put(group, own);
@@ -184,13 +186,13 @@ final class Planner {
     }
 
     private void stopAtIncompleteBackup() {
-        if (choices.accepted().contains(Choices.Loss.INCOMPLETE_BACKUP)) {
+        if (choices.acceptIncompleteBackup) {
             backup.omissions().forEach(omission -> remarks.note("the backup is incomplete", omission));
         } else {
             remarks.stop(
                     "The backup is incomplete, and a group that it lacks would skip the restored records. Its run reported",
                     backup.omissions(),
-                    "Use a whole backup (docs/guides/backup.md#choose-between-the-two-files). If you have no better one,"
+                    "Use a whole backup (docs/guides/backup.md#choose-a-backup). If you have no better one,"
                             + " add:\n--accept-incomplete-backup");
         }
     }
@@ -211,9 +213,9 @@ final class Planner {
                 "The backup may lack a log start offset of these topics, so records that were deleted on purpose could"
                         + " come back",
                 withoutSavedStart,
-                "Use another backup (docs/guides/backup.md#choose-between-the-two-files). If all records in the bucket"
+                "Use another backup (docs/guides/backup.md#choose-a-backup). If all records in the bucket"
                         + " may come back, add:\n--include=" + String.join(",", withoutSavedStart));
-        if (choices.accepted().contains(Choices.Loss.FEWER_REPLICAS)) {
+        if (choices.acceptFewerReplicas) {
             withFewerReplicas.forEach(topic -> remarks.note("topics that get fewer replicas than they had", topic));
         } else {
             remarks.stop(

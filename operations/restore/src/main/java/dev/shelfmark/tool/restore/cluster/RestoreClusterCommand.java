@@ -1,7 +1,6 @@
 package dev.shelfmark.tool.restore.cluster;
 
-import dev.shelfmark.tool.restore.cluster.Choices.Loss;
-import dev.shelfmark.tool.restore.files.JsonFile;
+import dev.shelfmark.tool.restore.files.BackupRuns;
 import dev.shelfmark.tool.restore.files.Plan;
 import dev.shelfmark.tool.restore.files.SettingsBackup;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
@@ -20,17 +19,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.EnumSet;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** {@code shelfmark restore cluster}: plans a new cluster, and writes the directories that its nodes start from. */
 @Command(
@@ -71,10 +67,10 @@ public final class RestoreClusterCommand extends ToolCommand {
     private String clusterId = "";
 
     @Option(
-            names = "--settings-backup",
+            names = BackupChoice.OPTION,
             required = true,
             paramLabel = "FILE",
-            description = "The latest file from 'shelfmark backup-settings', or none to restore only the tiered topics,"
+            description = "A file from 'shelfmark backup-settings', or none to restore only the tiered topics,"
                     + " without their settings, groups and ACLs.")
     private Path backupFile = Path.of("");
 
@@ -100,56 +96,8 @@ public final class RestoreClusterCommand extends ToolCommand {
             description = "The output directory, which must be empty or not exist yet.")
     private Path to = Path.of("");
 
-    @Option(
-            names = "--exclude",
-            split = ",",
-            paramLabel = "TOPIC",
-            description = "Leave out the topics with these names or ids.")
-    private Set<String> excluded = new HashSet<>();
-
-    @Option(
-            names = "--include",
-            split = ",",
-            paramLabel = "TOPIC",
-            description =
-                    "Restore the segments of the topics with these names or ids, although the backup does not vouch for them.")
-    private Set<String> included = new HashSet<>();
-
-    @Option(
-            names = "--partitions",
-            split = ",",
-            paramLabel = "TOPIC=N",
-            description = "The number of partitions that a topic had, if the backup does not show it.")
-    private Map<String, Integer> partitionCounts = new HashMap<>();
-
-    @Option(
-            names = "--accept-gaps",
-            description =
-                    "Also restore partitions that lack segments in the middle or at the end. Implies --accept-later-start.")
-    private boolean acceptGaps;
-
-    @Option(
-            names = "--accept-later-start",
-            description = "Also restore partitions that lack their first segments, or all of them, even if"
-                    + " neither the backup, the catalogue nor the saved retention explains why.")
-    private boolean acceptLaterStart;
-
-    @Option(
-            names = "--accept-fewer-replicas",
-            description = "Also restore topics that had more replicas than the new cluster has brokers.")
-    private boolean acceptFewerReplicas;
-
-    @Option(
-            names = "--accept-incomplete-backup",
-            description = "Use a backup that lacks something, such as the groups that an outage was hiding.")
-    private boolean acceptIncompleteBackup;
-
-    @Option(
-            names = "--share-groups",
-            split = ",",
-            paramLabel = "GROUP",
-            description = "The share groups whose offsets the backup lacks, or none. They receive all records again.")
-    private @Nullable Set<String> shareGroups;
+    @Mixin
+    private final Choices choices = new Choices();
 
     @Option(
             names = "--no-bucket-check",
@@ -180,6 +128,9 @@ public final class RestoreClusterCommand extends ToolCommand {
 
     @Mixin
     private final OutputOption output = new OutputOption();
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
 
     @Override
     protected void run() {
@@ -216,7 +167,7 @@ public final class RestoreClusterCommand extends ToolCommand {
         SettingsBackup backup = readBackup();
         requireAuthorizers(nodes, backup);
         requireEmptyDirectory();
-        return new ClusterRestore.Request(backup, choices(), kafka, nodes, readScramUsers(nodes), to);
+        return new ClusterRestore.Request(backup, choices, kafka, nodes, readScramUsers(nodes), to);
     }
 
     /** A node without an authorizer stores ACLs without complaint, but lets everybody do anything. */
@@ -241,24 +192,6 @@ public final class RestoreClusterCommand extends ToolCommand {
                 .orElse("BUCKET");
     }
 
-    private Choices choices() {
-        Set<Loss> accepted = EnumSet.noneOf(Loss.class);
-        if (acceptGaps) {
-            accepted.add(Loss.GAPS);
-        }
-        if (acceptGaps || acceptLaterStart) {
-            accepted.add(Loss.LATER_START);
-        }
-        if (acceptFewerReplicas) {
-            accepted.add(Loss.FEWER_REPLICAS);
-        }
-        if (acceptIncompleteBackup) {
-            accepted.add(Loss.INCOMPLETE_BACKUP);
-        }
-        Set<String> named = Set.of(CommandKeys.NONE).equals(shareGroups) ? Set.of() : shareGroups;
-        return new Choices(excluded, included, partitionCounts, named, accepted);
-    }
-
     private List<String> readScramUsers(List<Node> nodes) {
         if (scramFile == null) {
             nodes.stream().filter(Node::usesScram).findFirst().ifPresent(node -> {
@@ -274,15 +207,15 @@ public final class RestoreClusterCommand extends ToolCommand {
         if (backupFile.toString().equals(CommandKeys.NONE)) {
             return SettingsBackup.NONE;
         }
-        SettingsBackup backup = JsonFile.read(backupFile, SettingsBackup.class, "backup-settings");
+        SettingsBackup backup = BackupRuns.read(backupFile);
         if (!backup.clusterId().equals(clusterId)) {
             throw CommandException.usage(backupFile + " is the backup of cluster " + backup.clusterId() + ", not of "
                     + clusterId + "; correct --cluster or --settings-backup");
         }
-        // In format 2, only the file's name tells.
-        return backup.version() < JsonFile.VERSION && backupFile.toString().endsWith(".incomplete")
-                ? backup.withOmissions(List.of("an outage was hiding groups or log start offsets"))
-                : backup;
+        if (!choices.trustBackup) {
+            new BackupChoice(new BackupRuns(backupFile), spec, err()).requireNoBetterThan(backup);
+        }
+        return backup;
     }
 
     private void requireEmptyDirectory() {

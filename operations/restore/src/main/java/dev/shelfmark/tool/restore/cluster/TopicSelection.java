@@ -38,11 +38,11 @@ final class TopicSelection {
     }
 
     private List<LostTopic> choose() {
-        requireKnown("--exclude", choices.excluded());
-        requireKnown("--include", choices.included());
+        requireKnown("--exclude", choices.excluded);
+        requireKnown("--include", choices.included);
         Map<String, List<LostTopic>> byName = new TreeMap<>();
         for (LostTopic topic : lost.all()) {
-            if (topic.isAmong(choices.excluded())) {
+            if (topic.isAmong(choices.excluded)) {
                 remarks.note("topics left out by --exclude", topic.toString());
             } else if (topic.saved == null && !topic.hasSegments() && !topic.lacksFirstSegments()) {
                 remarks.note(
@@ -54,6 +54,13 @@ final class TopicSelection {
         boolean isShared = lost.all().stream().anyMatch(this::isOfAnotherCluster);
         byName.values().forEach(namesakes -> chooseAmong(namesakes, isShared));
         chosen.forEach(TopicSelection::requireAllowed);
+        if (!choices.trustBackup) {
+            remarks.stop(
+                    "The backup may date from after the loss, because it lacks offsets that these topics had tiered by then",
+                    shortenedInBackup(),
+                    "Use an earlier backup (docs/guides/backup.md#choose-a-backup). If you have none, or know another"
+                            + " cause, such as an unclean election, add:\n" + BackupChoice.TRUST);
+        }
         remarks.stop(
                 "These topics have segments, but may be deleted topics or another cluster's",
                 undecided,
@@ -61,6 +68,16 @@ final class TopicSelection {
                         + " which keeps their objects. To leave them all out, add:\n--exclude="
                         + undecided.stream().map(topic -> topic.id).collect(Collectors.joining(",")));
         return chosen;
+    }
+
+    /** Disks that were formatted again with the old cluster id leave a backup with none of the old topics' ids. */
+    private List<LostTopic> shortenedInBackup() {
+        boolean knowsAny = lost.all().stream().anyMatch(topic -> topic.saved != null && topic.hasSegments());
+        return lost.all().stream()
+                .filter(topic -> !topic.isAmong(choices.excluded))
+                .filter(topic -> topic.isSavedShorterThanTiered
+                        || (!knowsAny && predatesBackup(topic) && !topic.isAmong(choices.included)))
+                .toList();
     }
 
     private void requireKnown(String option, Set<String> namesOrIds) {
@@ -75,7 +92,7 @@ final class TopicSelection {
     private boolean isOfAnotherCluster(LostTopic topic) {
         return predatesBackup(topic)
                 && topic.uploadsMs().getMax() >= lost.backup().takenAtMs()
-                && !topic.isAmong(choices.included());
+                && !topic.isAmong(choices.included);
     }
 
     private boolean predatesBackup(LostTopic topic) {
@@ -93,7 +110,7 @@ final class TopicSelection {
                 .orElseThrow();
         List<LostTopic> others =
                 namesakes.stream().filter(other -> !other.equals(best)).toList();
-        if (best.saved == null && !best.isAmong(choices.included())) {
+        if (best.saved == null && !best.isAmong(choices.included)) {
             // Topics that uploaded at the same time belong to two clusters, and we cannot tell which is ours.
             boolean overlaps = others.stream()
                     .anyMatch(other ->
@@ -117,7 +134,7 @@ final class TopicSelection {
     }
 
     private boolean isIncludedById(LostTopic topic) {
-        return choices.included().contains(topic.id);
+        return choices.included.contains(topic.id);
     }
 
     /** A successor of a saved topic must have begun after the backup, and after the saved topic's last upload. */

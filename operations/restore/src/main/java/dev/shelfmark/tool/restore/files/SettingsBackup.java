@@ -1,8 +1,11 @@
 package dev.shelfmark.tool.restore.files;
 
+import dev.shelfmark.tool.support.console.Formats;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.PatternType;
@@ -53,6 +56,16 @@ public record SettingsBackup(
                 reasons);
     }
 
+    public Map<String, Topic> topicsById() {
+        return topics.stream().collect(Collectors.toMap(Topic::id, topic -> topic, (first, second) -> first));
+    }
+
+    /** Names the backup in a sentence. */
+    public String describe() {
+        return (omissions.isEmpty() ? "the" : "the incomplete") + " backup of "
+                + Formats.time(Instant.ofEpochMilli(takenAtMs)) + counts();
+    }
+
     public String counts() {
         long unknown = topics.stream()
                 .flatMap(topic -> topic.partitions().stream())
@@ -80,8 +93,8 @@ public record SettingsBackup(
             List<Log> partitions,
             List<SavedRecord> records) {
 
-        public Topic withPartitions(List<Log> logs) {
-            return new Topic(name, id, replicationFactor, config, inherited, logs, records);
+        public Log log(int partition) {
+            return partition < partitions.size() ? partitions.get(partition) : Log.UNKNOWN;
         }
     }
 
@@ -113,6 +126,10 @@ public record SettingsBackup(
 
         public boolean hasEnd() {
             return end >= 0;
+        }
+
+        public boolean isShorterThan(Log other) {
+            return hasEnd() && end < Math.max(other.start, other.end);
         }
     }
 

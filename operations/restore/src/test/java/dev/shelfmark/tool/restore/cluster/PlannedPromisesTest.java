@@ -79,12 +79,10 @@ class PlannedPromisesTest {
                     new TieredLog(PartitionSummary.NEW, new ReconstructedLog(List.of(row), 0)),
                     List::of);
         });
-        return Planner.propose(
-                "lost",
-                lost,
-                nodes,
-                new Choices(Set.of(), Set.of(), partitionCounts, shareGroups, Set.of()),
-                Instant.EPOCH);
+        Choices choices = new Choices();
+        choices.partitionCounts = partitionCounts;
+        choices.shareGroups = shareGroups;
+        return Planner.propose("lost", lost, nodes, choices, Instant.EPOCH);
     }
 
     private static Node node(String role, int id, Map<String, String> file) {

@@ -153,7 +153,7 @@ class PlannerTest {
 
     private static Proposal propose(LostTopics lost, UUID topicId, long uploadedMs) {
         add(lost, new PartitionKey("lost", topicId, 0), uploadedMs);
-        return propose(lost, Choices.NONE, NOW);
+        return propose(lost, new Choices(), NOW);
     }
 
     private static void add(LostTopics lost, PartitionKey key, long uploadedMs) {
@@ -235,7 +235,8 @@ class PlannerTest {
         UUID other = new UUID(2, 2);
         LostTopics lost = backedUp(Map.of());
         add(lost, new PartitionKey("lost", other, 0), BACKUP_MS + 1);
-        var choices = new Choices(Set.of(), Set.of(TextualId.of(other)), Map.of(), null, Set.of());
+        var choices = new Choices();
+        choices.included.add(TextualId.of(other));
 
         Plan plan = propose(lost, choices, NOW).plan();
 
@@ -257,15 +258,15 @@ class PlannerTest {
                 tiered(0, segment(0, 99, Map.of(0, 0L)), segment(9_000, 9_099, Map.of(0, 9_000L))),
                 List::of);
 
-        assertThat(propose(lost, Choices.NONE, NOW).plan().groups().get("readers"))
+        assertThat(propose(lost, new Choices(), NOW).plan().groups().get("readers"))
                 .startsWith(new SettingsBackup.Position("orders", 0, 9_000, -1, ""));
     }
 
     @Test
     void aSecondRestoreBeginsAboveTheProducerIdsOfTheFirst() {
-        long first = propose(backedUp(Map.of()), Choices.NONE, NOW).plan().firstProducerId();
+        long first = propose(backedUp(Map.of()), new Choices(), NOW).plan().firstProducerId();
 
-        assertThat(propose(backedUp(Map.of()), Choices.NONE, NOW.plusSeconds(60))
+        assertThat(propose(backedUp(Map.of()), new Choices(), NOW.plusSeconds(60))
                         .plan()
                         .firstProducerId())
                 .isGreaterThan(first + 1_000_000);

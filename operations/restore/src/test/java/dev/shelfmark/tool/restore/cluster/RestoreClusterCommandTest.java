@@ -48,7 +48,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What {@code restore cluster} refuses. Each refusal leaves the catalogue and the directory as they were. */
 @Tag("integration")
 class RestoreClusterCommandTest {
-    private static final String NODE = """
+    static final String NODE = """
             node.id=1
             process.roles=broker,controller
             controller.listener.names=CONTROLLER
@@ -85,6 +85,7 @@ class RestoreClusterCommandTest {
         shell.registered();
         repairedAt(Shell.NOW);
         tier(Shell.CLUSTER, "orders", 0);
+        eventMs = BACKUP_MS + 1;
     }
 
     private void repairedAt(Instant time) {
@@ -474,7 +475,14 @@ class RestoreClusterCommandTest {
     void aBackupOfFormat2NeedsTheNamesOfTheShareGroups() throws IOException {
         tier(Shell.CLUSTER, "payments", 0);
 
-        followTheLastLine("--share-groups=none", "no share groups", releasedBackupOfPayments(), "--exclude=orders");
+        String backup = releasedBackupOfPayments();
+
+        assertThat(run(backup, "--exclude=orders").exits(1).err())
+                .as("a last line that can be pasted would lose their records")
+                .endsWith("name the groups in --share-groups, so that they receive all records again.\n");
+
+        run(backup, "--exclude=orders", "--share-groups=workers").exits(0);
+        run(backup, "--exclude=orders", "--share-groups=none").exits(0);
     }
 
     @Test

@@ -1,0 +1,75 @@
+package dev.shelfmark.tool.restore.files;
+
+import dev.shelfmark.tool.restore.files.SettingsBackup.Position;
+import dev.shelfmark.tool.restore.files.SettingsBackup.Topic;
+import dev.shelfmark.tool.support.console.Formats;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Says in what a backup has markedly less than another. Lost disks and a deliberate deletion can look the same, so the
+ * timer only keeps the other backup, and a restore asks the operator.
+ */
+public final class Shrinkage {
+    private Shrinkage() {}
+
+    /**
+     * Returns phrases such as "1 instead of 3 groups", or none.
+     *
+     * @param withGroups false if {@code backup} could not read all groups, so that their number means nothing
+     */
+    public static List<String> of(SettingsBackup backup, SettingsBackup other, boolean withGroups) {
+        List<String> found = new ArrayList<>();
+        List<String> shorter = new ArrayList<>();
+        Map<String, Topic> byId = backup.topicsById();
+        Map<String, Integer> records = new HashMap<>();
+        backup.topics()
+                .forEach(topic -> records.put(topic.name(), topic.records().size()));
+        for (Topic theirs : other.topics()) {
+            Topic ours = byId.getOrDefault(theirs.id(), theirs);
+            for (int number = 0; number < ours.partitions().size(); number++) {
+                if (ours.log(number).isShorterThan(theirs.log(number))) {
+                    shorter.add(ours.name() + "-" + number + " ends at "
+                            + ours.log(number).end());
+                }
+            }
+            int saved = records.getOrDefault(theirs.name(), 0);
+            addIfHalved(found, saved, theirs.records().size(), "records of " + theirs.name());
+        }
+        if (!shorter.isEmpty()) {
+            found.add("shorter logs (" + Formats.some(shorter) + ")");
+        }
+        compare(found, byId.keySet(), other.topicsById().keySet(), "topics");
+        if (withGroups) {
+            compare(found, withOffsets(backup.groups()), withOffsets(other.groups()), "groups");
+            compare(found, withOffsets(backup.shareGroups()), withOffsets(other.shareGroups()), "share groups");
+        }
+        return found;
+    }
+
+    /** Counts, because short-lived names come and go. But clients may also have created as many anew after a loss. */
+    private static void compare(List<String> found, Set<String> ours, Set<String> theirs, String what) {
+        if (!theirs.isEmpty() && Collections.disjoint(ours, theirs)) {
+            found.add("none of the same " + what);
+        } else {
+            addIfHalved(found, ours.size(), theirs.size(), what);
+        }
+    }
+
+    private static void addIfHalved(List<String> found, int ours, int theirs, String what) {
+        if (theirs > 0 && ours <= theirs / 2) {
+            found.add(ours + " instead of " + theirs + " " + what);
+        }
+    }
+
+    private static Set<String> withOffsets(Map<String, List<Position>> groups) {
+        return groups.keySet().stream()
+                .filter(id -> !groups.getOrDefault(id, List.of()).isEmpty())
+                .collect(Collectors.toSet());
+    }
+}

@@ -1,0 +1,337 @@
+package dev.shelfmark.tool.restore.cluster;
+
+import static dev.shelfmark.tool.support.kafka.BrokerStandIn.NO_LEADER;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.catalogue.CatalogueListener;
+import dev.shelfmark.catalogue.CatalogueSettings;
+import dev.shelfmark.catalogue.SegmentCatalogue;
+import dev.shelfmark.catalogue.rules.MetadataEvent;
+import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.store.LeaderEpochs;
+import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.cluster.CatalogueCondition;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.Shell.Result;
+import dev.shelfmark.tool.restore.files.BackupRuns;
+import dev.shelfmark.tool.restore.files.SettingsBackup;
+import dev.shelfmark.tool.support.kafka.BrokerStandIn;
+import dev.shelfmark.tool.support.kafka.LogRange;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A timer saves a cluster through good and bad times, and then {@code restore cluster} is given its file. */
+final class BackupChoiceTest {
+    private static final String GROUPS = "__consumer_offsets";
+    private static final String CANDIDATE = "shelfmark restore cluster ";
+
+    @AutoClose
+    private final BrokerStandIn broker = new BrokerStandIn();
+
+    private final Path directory;
+    private final Shell shell;
+    private final Path file;
+
+    /** The log of {@code orders}, as its broker shows it, and where its segments in the bucket end. */
+    private long start;
+
+    private long end = 200;
+    private long tieredEnd;
+
+    private boolean isInOutage;
+    private int names;
+
+    BackupChoiceTest(@TempDir Path directory) throws IOException {
+        this.directory = directory;
+        shell = new Shell(directory);
+        file = directory.resolve("settings.json");
+        Files.createFile(Files.createDirectory(directory.resolve("libs")).resolve("kafka-metadata-4.4.0.jar"));
+        Files.writeString(directory.resolve("node.properties"), RestoreClusterCommandTest.NODE);
+        shell.registered();
+        broker.clusterId = Shell.CLUSTER;
+        broker.coordinates = true;
+        broker.leaders.put("orders", List.of(1));
+        broker.groups.putAll(Map.of("billing", 10L, "invoices", 20L, "shipping", 30L));
+        tier();
+    }
+
+    private void tier() {
+        UUID id = UUID.randomUUID();
+        List<MetadataEvent> events = List.of(
+                new MetadataEvent.AddSegment(
+                        SegmentRecord.builder(id, tieredEnd, tieredEnd + 99, LeaderEpochs.of(0, tieredEnd))
+                                .build()),
+                new MetadataEvent.UpdateSegment(
+                        id, SegmentState.COPY_SEGMENT_FINISHED, null, 1, shell.now.toEpochMilli()));
+        new SegmentCatalogue(shell.store(), CatalogueSettings.defaults(), CatalogueListener.NONE, Runnable::run)
+                .writer()
+                .write(
+                        new PartitionKey(Shell.CLUSTER, new UUID(1, "orders".hashCode()), 0),
+                        "orders",
+                        events,
+                        Deadline.in(Duration.ofMinutes(1)));
+        tieredEnd += 100;
+    }
+
+    /** Runs the timer, which must fail in an outage, and at no other time. Returns the run's time. */
+    private long backUp() {
+        shell.now = shell.now.plusSeconds(60);
+        broker.leaders.put(GROUPS, List.of(isInOutage ? NO_LEADER : 1));
+        broker.unlisted.clear();
+        if (isInOutage) {
+            broker.unlisted.addAll(broker.groups.keySet());
+        }
+        shell.brokers.logRanges.put(new TopicPartition("orders", 0), new LogRange(start, 0, end));
+        shell.run("backup-settings --bootstrap-server " + broker.address(), "--file=" + file)
+                .exits(isInOutage ? 1 : 0);
+        return shell.now.toEpochMilli();
+    }
+
+    private void loseDisks() {
+        start = 0;
+        end = 0;
+        broker.groups.clear();
+    }
+
+    private Result restore(Path backup, String... more) {
+        shell.cluster(new ClusterRecord(
+                Shell.CLUSTER, ClusterState.RECOVERING, 2, shell.now, "ada", "", CatalogueCondition.RECOVERED));
+        return shell.runConfigured(
+                List.of(
+                        "restore cluster --cluster " + Shell.CLUSTER,
+                        "--settings-backup",
+                        backup.toString(),
+                        "--kafka-home=" + directory,
+                        "--nodes=" + directory.resolve("node.properties"),
+                        "--to=" + directory.resolve("restored")),
+                more);
+    }
+
+    private static List<String> commands(Result stop) {
+        return stop.exits(1)
+                .err()
+                .lines()
+                .map(String::strip)
+                .filter(line -> line.startsWith(CANDIDATE))
+                .toList();
+    }
+
+    /** The arguments need no quotes here. */
+    private Result follow(String command) {
+        return shell.run(command.substring("shelfmark ".length()));
+    }
+
+    private Result followTheLast(Result stop) {
+        List<String> commands = commands(stop);
+        return follow(commands.get(commands.size() - 1));
+    }
+
+    @Test
+    void everydayChangesNeedNoOption() {
+        for (int week = 0; week < 6; week++) {
+            shell.now = shell.now.plus(Duration.ofDays(7));
+            broker.groups.keySet().removeIf(id -> id.startsWith("console"));
+            IntStream.range(0, 4).forEach(each -> broker.groups.put("console" + names++, 0L));
+            end += 100;
+            isInOutage = week == 3;
+            backUp();
+        }
+
+        assertThat(restore(file).exits(0).err()).contains("groups: 7");
+    }
+
+    @Test
+    void eachCandidateHasACommandThatChoosesIt() {
+        backUp();
+        broker.groups.keySet().retainAll(Set.of("billing"));
+        backUp();
+
+        Result stop = restore(file);
+
+        assertThat(stop.err()).containsIgnoringWhitespaces("has 1 instead of 3 groups");
+        assertThat(commands(stop))
+                .map(command -> follow(command).exits(0).err())
+                .satisfiesExactly(
+                        plan -> assertThat(plan).contains("groups: 1"),
+                        plan -> assertThat(plan).contains("groups: 3"));
+    }
+
+    @Test
+    void aLossIsRememberedAlthoughTheClusterHasGrownAgain() {
+        backUp();
+        Map<String, Long> groups = Map.copyOf(broker.groups);
+        loseDisks();
+        backUp();
+        end = 900;
+        broker.groups.putAll(groups);
+        backUp();
+
+        assertThat(followTheLast(restore(file)).exits(0).err()).contains("backup of 2026-05-03 10:16:30");
+    }
+
+    @Test
+    void aNewerIncompleteFileOfAnEarlierReleaseIsNotIgnored() throws IOException {
+        BackupRuns runs = new BackupRuns(file);
+        Path first = runs.nameOf(backUp());
+        broker.groups.clear();
+        broker.groups.put("newcomer", 0L);
+        backUp();
+        Files.move(file, runs.beside("incomplete"));
+        Files.move(first, file);
+        for (BackupRuns.Run run : runs.dated()) {
+            Files.delete(run.path());
+        }
+
+        assertThat(commands(restore(file)))
+                .map(command -> follow(command).exits(0).err())
+                .satisfiesExactly(
+                        plan -> assertThat(plan).contains("groups: 3"),
+                        plan -> assertThat(plan).contains("groups: 1"));
+    }
+
+    @Test
+    void aDamagedRunIsOnlyAWarning() throws IOException {
+        backUp();
+        Files.writeString(Path.of(file + ".incomplete"), "{");
+
+        assertThat(restore(file).exits(0).warnings()).singleElement().asString().contains(".incomplete is damaged");
+    }
+
+    @Test
+    void aFileFromAfterTheLossIsRecognizedWithoutTheOthers() throws IOException {
+        loseDisks();
+        end = tieredEnd - 1;
+        backUp();
+        Path alone = Files.copy(file, directory.resolve("copy.json"));
+
+        assertThat(restore(alone).exits(1).err())
+                .containsIgnoringWhitespaces("may date from after the loss")
+                .endsWith(" --trust-backup\n");
+        restore(alone, "--trust-backup").exits(0);
+    }
+
+    @Test
+    void aLogMayEndWhereItsSegmentsDoAndBeTieredFurtherLater() {
+        end = tieredEnd;
+        backUp();
+        tier();
+
+        restore(file).exits(0);
+    }
+
+    @Test
+    void aFileThatKnowsNoneOfTheTieredTopicsIsRecognizedToo() throws IOException {
+        backUp();
+        String id = BackupRuns.read(file).topics().get(0).id();
+        Path alone = Files.writeString(
+                directory.resolve("copy.json"), Files.readString(file).replace(id, "AAAAAAAAAAcAAAAAAAAABw"));
+
+        assertThat(restore(alone).exits(1).err()).containsIgnoringWhitespaces("may date from after the loss");
+    }
+
+    static IntStream seeds() {
+        return IntStream.range(0, Integer.getInteger("backup.seeds", 12));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aRestoreUsesARunFromBeforeTheLossOrStops(int seed) {
+        Random random = new Random(seed * 7_919L);
+        long lastGoodMs = backUp();
+        for (int run = random.nextInt(20); run > 0; run--) {
+            live(random);
+            if (random.nextInt(3) == 0) {
+                shrink(random);
+            }
+            if (!isInOutage && end >= tieredEnd + 100) {
+                tier();
+            }
+            lastGoodMs = backUp();
+        }
+        long lossMs = lastGoodMs + 1;
+        loseDisks();
+        // Only three copies are kept, and the first whole run after the loss may need one for an outage's last run.
+        int shrinkings = 1;
+        int runsAfterTheLoss = random.nextInt(12);
+        for (int run = 0; run < runsAfterTheLoss; run++) {
+            // The first run must find the log still shorter, or nothing tells that it was emptied.
+            long shorter = random.nextInt(100);
+            live(random);
+            end = run == 0 ? shorter : end;
+            if (run > 0 && random.nextInt(4) == 0 && shrinkings-- > 0) {
+                shrink(random);
+            }
+            backUp();
+        }
+
+        BackupRuns runs = new BackupRuns(file);
+        assertThat(runs.dated())
+                .hasSizeLessThanOrEqualTo(18)
+                .map(BackupRuns.Run::takenAtMs)
+                .contains(lastGoodMs);
+        Result result = restore(file);
+        SettingsBackup named = BackupRuns.read(file);
+        if (result.exit() == 0) {
+            assertThat(named.takenAtMs()).isLessThan(lossMs);
+        } else if (named.takenAtMs() > lossMs) {
+            String lastGood = runs.nameOf(lastGoodMs).toString();
+            assertThat(commands(result))
+                    .filteredOn(command -> command.contains(lastGood))
+                    .singleElement()
+                    .satisfies(command ->
+                            follow(command + " --accept-incomplete-backup").exits(0));
+        } else {
+            follow(commands(result).get(0)).exits(0);
+        }
+    }
+
+    /** Lets time pass, in which clients write, commit and create topics, and an outage may begin or end. */
+    private void live(Random random) {
+        shell.now =
+                shell.now.plus(Duration.ofMinutes(List.of(1, 60, 1_440, 3_000).get(random.nextInt(4))));
+        end += random.nextInt(150);
+        isInOutage = random.nextInt(isInOutage ? 2 : 5) == 0;
+        if (random.nextBoolean()) {
+            broker.groups.put(random.nextBoolean() ? "billing" : "group" + names++, end);
+        }
+        if (random.nextInt(4) == 0) {
+            String topic = "topic" + names++;
+            broker.leaders.put(topic, List.of(1));
+            shell.logEnd(topic, 0, 10);
+        }
+    }
+
+    private void shrink(Random random) {
+        switch (random.nextInt(4)) {
+            case 0 ->
+                new TreeSet<>(broker.groups.keySet())
+                        .stream().filter(id -> random.nextInt(3) > 0).forEach(broker.groups::remove);
+            case 1 -> broker.leaders.keySet().removeIf(name -> name.startsWith("topic"));
+            case 2 -> start = Math.max(start, Math.min(end, tieredEnd) / 2);
+            default -> {
+                // A kill loses the newest records, and the latest log start offset.
+                start /= 2;
+                end = Math.max(Math.min(end, tieredEnd), end - 150);
+            }
+        }
+    }
+}
