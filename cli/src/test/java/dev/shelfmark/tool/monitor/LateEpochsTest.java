@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -117,6 +118,27 @@ final class LateEpochsTest extends WatchedTopic {
         assertThat(once(Manager.KAFKA, "check --output json").exits(1).values("detail"))
                 .containsExactly(
                         "a replica may be late: did not examine orders-7 on broker 9, because broker 9 does not answer");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"GAP, 0", "'GAP,LATE_REPLICA', 1", "NOT_EXAMINED, 1"})
+    void aSilentFollowerFailsACheckOnlyIfASelectedKindNeedsIt(String kinds, int exit) {
+        partition.tier(3);
+        shell.brokers.replicas().silent.add(FOLLOWER);
+
+        once(Manager.KAFKA, "check --quick --only " + kinds).exits(exit);
+    }
+
+    @Test
+    void aReportFailsWhileAFollowerIsSilent(@TempDir Path directory) {
+        partition.tier(3);
+        String report = "report --file " + directory.resolve("report.html");
+        once(Manager.KAFKA, report).exits(0);
+
+        shell.brokers.replicas().silent.add(FOLLOWER);
+
+        assertThat(once(Manager.KAFKA, report).exits(1).err())
+                .containsIgnoringWhitespaces("did not examine orders-7 on broker 9");
     }
 
     @ParameterizedTest

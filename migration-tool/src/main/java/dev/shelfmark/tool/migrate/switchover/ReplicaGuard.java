@@ -111,8 +111,10 @@ public final class ReplicaGuard {
                 "it is unknown whether " + Obstacles.some(unexamined) + " could be late: "
                         + survey.state(unexamined.get(0)).why(),
                 List.of(
-                        "Continue when every replica answers, or give --absent for a broker that has to stay down. Name a partition that has to stay without a leader in "
-                                + MigrationOptions.ACCEPT_LATE + ".")));
+                        "Start each broker that is down, or give --absent for one that has to stay down. If it is gone for"
+                                + " good, reassign its replicas, as 'shelfmark replicas --cure' shows.",
+                        "Name a partition that has to stay without a leader in " + MigrationOptions.ACCEPT_LATE
+                                + ".")));
     }
 
     /** To a login that may not describe it, a deleted topic whose segments were left behind looks hidden too. */

@@ -1,11 +1,13 @@
 package dev.shelfmark.tool.migrate.switchover;
 
+import com.google.common.collect.Sets;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.TopicManagerStatus;
 import dev.shelfmark.tool.migrate.run.Migration;
 import dev.shelfmark.tool.migrate.shared.BrokerInstructions;
 import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.tool.support.kafka.Acls;
+import dev.shelfmark.tool.support.kafka.ClusterLayout;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.util.ArrayList;
 import java.util.List;
@@ -184,12 +186,38 @@ final class RollingRestart {
         if (late.isPresent()) {
             return "do not restart any broker, because " + late.get().text();
         }
+        Set<Integer> absent = Sets.difference(run.kafka.brokersOutOfSync(), statuses.keySet());
+        Optional<String> shortage = absent.isEmpty() ? Optional.empty() : shortage(statuses);
+        if (shortage.isPresent()) {
+            return "start broker " + list(absent) + " or reassign its replicas first, because " + shortage.get();
+        }
         if (!with(Condition.UNKNOWN, statuses).isEmpty()) {
             return "restart the next broker with the plugin only if all restarted brokers are healthy. A broker"
                     + " did not show its settings to this login, so it may be failing rather than not yet restarted. "
                     + Acls.ADVICE;
         }
-        return "all replicas are in sync, so restart the next broker with the plugin";
+        return "all " + (absent.isEmpty() ? "" : "running ")
+                + "replicas are in sync, so restart the next broker with the plugin";
+    }
+
+    /** Says which of the remaining restarts would stop producers because a partition already lacks a replica. */
+    private Optional<String> shortage(Map<Integer, Status> statuses) {
+        Set<Integer> left = Sets.difference(statuses.keySet(), with(Condition.RESTARTED, statuses));
+        for (ClusterLayout.Topic topic : run.kafka.layout().topics()) {
+            // Without the topic's settings, we assume the usual value.
+            long needed = topic.settings() == null ? 2 : topic.settings().minInSyncReplicas();
+            for (ClusterLayout.Partition partition : topic.partitions()) {
+                Set<Integer> holders = Sets.intersection(left, Set.copyOf(partition.replicas()));
+                if (!holders.isEmpty()
+                        && partition.inSync()
+                                <= Math.min(needed, partition.replicas().size() - 1)) {
+                    return Optional.of("a restart of broker " + list(holders) + " would leave " + topic.name() + "-"
+                            + partition.number()
+                            + " with fewer than min.insync.replicas, so that writes with acks=all fail meanwhile");
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     private static Set<Integer> with(Condition condition, Map<Integer, Status> statuses) {

@@ -12,6 +12,7 @@ import dev.shelfmark.tool.migrate.shared.BrokerInstructions;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.kafka.Acls;
+import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -83,6 +85,21 @@ final class RollingRestartTest {
 
         shell.brokers.outOfSync.clear();
         assertThat(show(oneIsLeft)).contains("restarted: 1, 2; not yet restarted: 3", GO_ON);
+    }
+
+    /** Broker 4 was given with --absent, so it has no objection. */
+    @Test
+    void aRestartBesideAnAbsentBrokerIsAdvisedOnlyIfEnoughReplicasStayInSync() {
+        shell.brokers.registered.put(4, false);
+        shell.brokers.outOfSync.add(4);
+        shell.brokers.topics.put(Uuid.randomUuid(), MemoryBrokers.tiered("orders", "min.insync.replicas=2"));
+
+        shell.brokers.replicas = List.of(1, 2, 4);
+        assertThat(show(TWO_ARE_LEFT))
+                .contains("next: start broker 4 or reassign its replicas", "restart of broker 2 would leave orders");
+
+        shell.brokers.replicas = List.of(1, 2, 3, 4);
+        assertThat(show(TWO_ARE_LEFT)).contains("next: all running replicas are in sync, so restart the next broker");
     }
 
     @Test

@@ -5,6 +5,7 @@ import dev.shelfmark.tool.check.data.DataCheck;
 import dev.shelfmark.tool.check.data.ReadDataOptions;
 import dev.shelfmark.tool.check.finding.CheckSummary;
 import dev.shelfmark.tool.check.finding.Finding;
+import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.check.finding.Outcome;
 import dev.shelfmark.tool.check.run.BucketIndex;
@@ -75,7 +76,7 @@ public final class CheckCommand extends ToolCommand {
             names = "--only",
             paramLabel = "KIND",
             split = ",",
-            description = "Show only findings of these kinds, plus anything that could not be examined:"
+            description = "Show only findings of these kinds, plus anything that could not be examined for them:"
                     + " ${COMPLETION-CANDIDATES}.")
     private Set<FindingType> only = EnumSet.noneOf(FindingType.class);
 
@@ -172,12 +173,16 @@ public final class CheckCommand extends ToolCommand {
         if (findings.isEmpty()) {
             return;
         }
-        // Always show NOT_EXAMINED, because the unexamined part could contain a finding of a requested kind.
-        List<Finding> shown = findings.stream()
-                .filter(finding ->
-                        only.isEmpty() || only.contains(finding.kind()) || finding.kind() == FindingType.NOT_EXAMINED)
-                .toList();
-        table.add(shown, finding -> Outcome.FOUND);
+        table.add(findings.stream().filter(this::isSelected).toList(), finding -> Outcome.FOUND);
+    }
+
+    /** What was not examined is shown if it could hide a finding of a selected kind. */
+    private boolean isSelected(Finding finding) {
+        return only.isEmpty()
+                || only.contains(finding.kind())
+                || (finding.cause() == FindingCause.REPLICA_NOT_EXAMINED
+                        ? only.contains(FindingType.LATE_REPLICA)
+                        : finding.kind() == FindingType.NOT_EXAMINED);
     }
 
     /**

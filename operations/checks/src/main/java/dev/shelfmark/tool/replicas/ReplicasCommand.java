@@ -5,6 +5,8 @@ import dev.shelfmark.store.admin.TopicPattern;
 import dev.shelfmark.tool.support.cli.BrokerOptions;
 import dev.shelfmark.tool.support.cli.ConfigOption;
 import dev.shelfmark.tool.support.cli.Confirmation;
+import dev.shelfmark.tool.support.cli.PartitionFilter;
+import dev.shelfmark.tool.support.cli.SelectionOptions;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.cluster.ReplicaState.Kind;
 import dev.shelfmark.tool.support.console.Formats;
@@ -19,7 +21,6 @@ import dev.shelfmark.tool.support.kafka.Reassigner;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +31,6 @@ import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -69,18 +69,8 @@ public final class ReplicasCommand implements Callable<Integer> {
     @Mixin
     private final BrokerOptions brokers = new BrokerOptions();
 
-    @Option(
-            names = "--topic",
-            paramLabel = "PATTERN",
-            description = "Include only topics with this name or id. A name may contain the wildcards * and ?.")
-    private @Nullable String topic;
-
-    @Option(
-            names = "--partition",
-            paramLabel = "N",
-            split = ",",
-            description = "Include only these partitions, separated by commas.")
-    private Set<Integer> numbers = new HashSet<>();
+    @Mixin
+    private final SelectionOptions.Topics selection = new SelectionOptions.Topics();
 
     @Option(
             names = "--cure",
@@ -104,12 +94,13 @@ public final class ReplicasCommand implements Callable<Integer> {
         if (confirmation.isGiven() && !cure) {
             throw CommandException.usage("--yes needs --cure, too");
         }
+        selection.validate();
         output.require(ReplicaRow.COLUMNS);
         ToolContext context = ToolContext.of(spec);
         ProgressDisplay progress =
                 new ProgressDisplay(spec.commandLine().getErr(), context.terminal(), System::nanoTime);
         try (Brokers kafka = context.brokers().connect(brokers.required())) {
-            return (run(kafka, context, progress) ? ExitCode.OK : ExitCode.REFUSED).code();
+            return (run(kafka, selection.filter(null), context, progress) ? ExitCode.OK : ExitCode.REFUSED).code();
         } catch (CommandException e) {
             throw cure && e.getCause() instanceof AuthorizationException ? e.withSteps(List.of(ACLS)) : e;
         } finally {
@@ -118,8 +109,9 @@ public final class ReplicasCommand implements Callable<Integer> {
     }
 
     /** Returns whether all selected replicas are whole in the end. */
-    private boolean run(Brokers kafka, ToolContext context, ProgressDisplay progress) {
-        Map<String, TopicInfo> topics = selectedTopics(kafka);
+    private boolean run(Brokers kafka, PartitionFilter filter, ToolContext context, ProgressDisplay progress) {
+        Set<Integer> numbers = filter.partitions();
+        Map<String, TopicInfo> topics = selectedTopics(kafka, filter);
         Predicate<TopicPartition> wanted = partition ->
                 topics.containsKey(partition.topic()) && (numbers.isEmpty() || numbers.contains(partition.partition()));
         Partitions partitions = new Partitions(kafka, topics, progress);
@@ -127,7 +119,7 @@ public final class ReplicasCommand implements Callable<Integer> {
         List<PartitionReplicas> affected = partitions.survey(wanted);
         if (partitions.surveyed() == 0) {
             throw CommandException.refused("this login sees no partition of a tiered topic"
-                    + (topic == null && numbers.isEmpty() ? "" : " that matches --topic and --partition")
+                    + (filter.isPartial() ? " that matches --topic and --partition" : "")
                     + ", so no replica was examined");
         }
         if (!affected.isEmpty() || !output.isTable()) {
@@ -172,9 +164,9 @@ public final class ReplicasCommand implements Callable<Integer> {
                         + ", or add --cure to see how to reassign the replicas of a broker that is gone for good";
     }
 
-    private Map<String, TopicInfo> selectedTopics(Brokers kafka) {
+    private Map<String, TopicInfo> selectedTopics(Brokers kafka, PartitionFilter filter) {
         Map<String, TopicInfo> selected = new HashMap<>();
-        TopicPattern pattern = new TopicPattern(topic == null ? "*" : topic);
+        TopicPattern pattern = new TopicPattern(filter.topic() == null ? "*" : filter.topic());
         Set<String> denied = new TreeSet<>();
         kafka.topics(denied::add).forEach((id, info) -> {
             if (pattern.matches(KafkaMapping.uuid(id), info.name())) {

@@ -110,7 +110,7 @@ public final class ReportCommand extends InspectCommand {
 
     /** If the bucket cannot be listed, the report says so and does without it. */
     private CheckSummary check(Supplier<ConsistencyChecker> newChecker, boolean ownsBucket, Report report) {
-        Consumer<List<Finding>> found = findings -> findings.forEach(report::add);
+        Consumer<List<Finding>> found = findings -> findings.forEach(finding -> add(finding, report));
         boolean isListed = false;
         try (BucketComparison bucket = ownsBucket ? BucketComparison.ofFile(command, context()) : null) {
             if (bucket != null) {
@@ -133,6 +133,14 @@ public final class ReportCommand extends InspectCommand {
         }
         report.noteMissingBucket();
         return newChecker.get().check(found);
+    }
+
+    private void add(Finding finding, Report report) {
+        report.add(finding);
+        if (finding.kind() == FindingType.NOT_EXAMINED) {
+            err().warning(finding.detail());
+            exitWith(ExitCode.REFUSED.code());
+        }
     }
 
     private void warn(Report report, String reason) {

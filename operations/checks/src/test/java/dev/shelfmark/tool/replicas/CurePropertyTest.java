@@ -45,7 +45,7 @@ final class CurePropertyTest {
     void itNeverReportsSuccessWithoutTheReplicasAndAlwaysHasAWayOn(@TempDir Path directory) throws IOException {
         Shell shell = new Shell(directory);
         int first = Integer.getInteger("cure.first", 0);
-        for (int seed = first; seed < first + Integer.getInteger("cure.seeds", 150); seed++) {
+        for (int seed = first; seed < first + Integer.getInteger("cure.seeds", 300); seed++) {
             Trial trial = new Trial(shell, seed);
             try {
                 trial.run();

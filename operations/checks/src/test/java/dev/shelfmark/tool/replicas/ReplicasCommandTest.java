@@ -99,7 +99,7 @@ final class ReplicasCommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"--yes, 2", "--topic order, 1", "--partition 7, 1", "--columns nonsense, 2"})
+    @CsvSource({"--yes, 2", "--topic order, 1", "--partition 7, 1", "--partition -1, 2", "--columns nonsense, 2"})
     void aMistakeIsNotTakenForAHealthyCluster(String options, int exit) {
         assertThat(run(options).exits(exit).err()).startsWith("shelfmark: error: ");
     }

@@ -127,6 +127,8 @@ public enum FindingCause {
     UNDELETED_SEGMENT(FindingType.UNDELETED_SEGMENT, Severity.WARNING, Remedy.CLEAN_IF_NAMED),
     OBJECT_OF_UNKNOWN_TOPIC(FindingType.OBJECT_OF_UNKNOWN_TOPIC, Severity.WARNING, Remedy.CLEAN_IF_NAMED),
     PURGE_BACKLOG(FindingType.PURGE_BACKLOG, Severity.WARNING, Remedy.BY_HAND),
+    /** A replica may be late, which matters to no other kind of finding. */
+    REPLICA_NOT_EXAMINED(FindingType.NOT_EXAMINED, Severity.WARNING, Remedy.BY_HAND),
     /** A segment, a partition, a topic, the cutover marker or the sizes of objects could not be examined. */
     NOT_EXAMINED(FindingType.NOT_EXAMINED, Severity.WARNING, Remedy.BY_HAND);
 

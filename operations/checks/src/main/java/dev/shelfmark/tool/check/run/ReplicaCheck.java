@@ -94,8 +94,8 @@ final class ReplicaCheck {
                 .explainUnexamined(
                         partition -> survey.assignment(partition).leader() >= 0 && !sources.isUnanswered(partition))
                 .stream()
-                .map(why ->
-                        Finding.of(FindingCause.NOT_EXAMINED, cluster, "a replica may be late: did not examine " + why))
+                .map(why -> Finding.of(
+                        FindingCause.REPLICA_NOT_EXAMINED, cluster, "a replica may be late: did not examine " + why))
                 .toList();
     }
 }

@@ -13,21 +13,39 @@ import picocli.CommandLine.Option;
 /** The options that select clusters, topics and partitions, and that limit how fast their rows are read. */
 public final class SelectionOptions {
 
+    /** The options that select topics and partitions, which a command without a catalogue can use alone. */
+    public static final class Topics {
+
+        @Option(
+                names = "--topic",
+                paramLabel = "PATTERN",
+                description = "Include only topics with this name or id. A name may contain the wildcards * and ?.")
+        private @Nullable String topic;
+
+        @Option(
+                names = "--partition",
+                paramLabel = "N",
+                split = ",",
+                description = "Include only these partitions, separated by commas.")
+        private Set<Integer> partitions = new HashSet<>();
+
+        public void validate() {
+            if (partitions.stream().anyMatch(number -> number < 0)) {
+                throw CommandException.usage("--partition must be 0 or more");
+            }
+        }
+
+        /** Returns the filter within a cluster, or within all if that is null. */
+        public PartitionFilter filter(@Nullable String cluster) {
+            return new PartitionFilter(cluster, topic, partitions);
+        }
+    }
+
     @Mixin
     private final ClusterOption cluster = new ClusterOption();
 
-    @Option(
-            names = "--topic",
-            paramLabel = "PATTERN",
-            description = "Include only topics with this name or id. A name may contain the wildcards * and ?.")
-    private @Nullable String topic;
-
-    @Option(
-            names = "--partition",
-            paramLabel = "N",
-            split = ",",
-            description = "Include only these partitions, separated by commas.")
-    private Set<Integer> partitions = new HashSet<>();
+    @Mixin
+    private final Topics topics = new Topics();
 
     @Option(
             names = "--rows-per-second",
@@ -43,7 +61,7 @@ public final class SelectionOptions {
 
     /** Returns the filter that the options describe. */
     public PartitionFilter filter() {
-        return new PartitionFilter(cluster.id(), topic, partitions);
+        return topics.filter(cluster.id());
     }
 
     /** Fails if an option is out of range. */
@@ -51,9 +69,7 @@ public final class SelectionOptions {
         if (rowsPerSecond != null && !(rowsPerSecond > 0)) {
             throw CommandException.usage("--rows-per-second must be above 0");
         }
-        if (partitions.stream().anyMatch(number -> number < 0)) {
-            throw CommandException.usage("--partition must be 0 or more");
-        }
+        topics.validate();
     }
 
     /** Opens the store's listings at the chosen read rate, and warns if brokers refuse the catalogue. */
