@@ -3,7 +3,6 @@ package dev.shelfmark.tool.repair;
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
-import dev.shelfmark.audit.status.ClusterStatus;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.tool.check.CheckSession;
@@ -23,7 +22,6 @@ import dev.shelfmark.tool.support.cluster.Coverage.Position;
 import dev.shelfmark.tool.support.cluster.Statuses;
 import dev.shelfmark.tool.support.groups.GroupGuard;
 import dev.shelfmark.tool.support.groups.LostRange;
-import dev.shelfmark.tool.support.groups.PassingPlugin;
 import dev.shelfmark.tool.support.groups.Remedy;
 import dev.shelfmark.tool.support.groups.SkipOption;
 import dev.shelfmark.tool.support.kafka.Brokers;
@@ -129,7 +127,8 @@ final class LostOffsets {
 
     /** Returns the ranges of the gaps that some running broker would not take consumers past. */
     private List<LostRange> unpassed(List<Coverage.Gap> gaps) {
-        boolean allPass = gaps.stream().anyMatch(Coverage.Gap::isPassed) && allBrokersPassGaps();
+        boolean allPass =
+                gaps.stream().anyMatch(Coverage.Gap::isPassed) && Statuses.allPassGaps(checker.readStatus(), brokers());
         Map<Boolean, List<Coverage.Gap>> byPause = gaps.stream()
                 .filter(gap -> !(allPass && gap.isPassed()))
                 .collect(Collectors.partitioningBy(this::isPaused));
@@ -138,16 +137,6 @@ final class LostOffsets {
                 .forEach(range ->
                         ranges.add(isPaused && range.remedy() != Remedy.UPGRADE ? range.whilePaused() : range)));
         return ranges;
-    }
-
-    private boolean allBrokersPassGaps() {
-        ClusterStatus status = checker.readStatus();
-        return status.whyHeartbeatsAreUnknown().isEmpty()
-                && Statuses.brokersWithout(
-                                brokers().registeredBrokers(),
-                                status.runningBrokers(),
-                                beat -> PassingPlugin.includes(beat.version()))
-                        .isEmpty();
     }
 
     /** Whether a change must be left to another run, because its segment went missing after {@link #examine}. */

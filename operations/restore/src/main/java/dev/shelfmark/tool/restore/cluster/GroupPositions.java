@@ -3,6 +3,7 @@ package dev.shelfmark.tool.restore.cluster;
 import dev.shelfmark.tool.restore.files.Plan;
 import dev.shelfmark.tool.restore.files.SettingsBackup;
 import dev.shelfmark.tool.restore.files.SettingsBackup.Position;
+import dev.shelfmark.tool.storage.reader.OffsetRange;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * Decides where each group continues in the restored logs. A consumer without a position starts at the log's end by
@@ -21,12 +23,17 @@ final class GroupPositions {
 
     private final Set<String> savedIds;
     private final Map<String, Plan.Topic> topics;
+    private final Map<TopicPartition, List<OffsetRange>> gaps;
     private final BiConsumer<String, String> notes;
 
     /** Passes each note to {@code notes}, with the id of the group that it concerns. */
-    GroupPositions(SettingsBackup backup, List<Plan.Topic> topics, BiConsumer<String, String> notes) {
+    GroupPositions(
+            SettingsBackup backup, List<Plan.Topic> topics, List<Proposal.Row> rows, BiConsumer<String, String> notes) {
         this.savedIds = backup.topics().stream().map(SettingsBackup.Topic::id).collect(Collectors.toSet());
         this.topics = topics.stream().collect(Collectors.toMap(Plan.Topic::name, topic -> topic));
+        this.gaps = rows.stream()
+                .collect(Collectors.toMap(
+                        row -> row.partition().name(), row -> row.lost().gaps()));
         this.notes = notes;
     }
 
@@ -82,7 +89,10 @@ final class GroupPositions {
                 : topic.records().stream().anyMatch(record -> record.partition() == partition.number());
     }
 
-    /** Moves an offset into the restored log, because a group outside it would be reset, and skip records. */
+    /**
+     * Moves an offset to a restored record, because a group outside the log would skip records. So would one in a gap,
+     * once the resumed retention has deleted the segments before that gap.
+     */
     private Position withinLog(String group, Position saved, Plan.Partition partition) {
         Plan.Log log = partition.log();
         if (saved.offset() > log.end()) {
@@ -95,6 +105,12 @@ final class GroupPositions {
             notes.accept("groups that skip unread records, because the log starts after their offset", group);
         }
         long offset = Math.max(log.start(), Math.min(saved.offset(), log.end()));
+        for (OffsetRange gap : gaps.getOrDefault(partition.name(), List.of())) {
+            if (gap.contains(offset)) {
+                notes.accept("groups that continue after a gap that they had reached", group);
+                offset = gap.end();
+            }
+        }
         boolean isUnmoved = offset == saved.offset();
         int epoch = isUnmoved && log.epochs().containsKey(saved.leaderEpoch()) ? saved.leaderEpoch() : NO_EPOCH;
         // Some clients note in the metadata which later offsets they have finished, and from the log's end on, those

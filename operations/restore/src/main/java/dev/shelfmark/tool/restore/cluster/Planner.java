@@ -62,7 +62,7 @@ final class Planner {
         // records as duplicates and drop them. No cluster uses 1,000 ids per millisecond, so this value is safe even if
         // the lost cluster was itself restored.
         long firstProducerId = now.toEpochMilli() * 1_000;
-        GroupPositions positions = new GroupPositions(backup, topics, remarks::note);
+        GroupPositions positions = new GroupPositions(backup, topics, rows, remarks::note);
         Plan plan = new Plan(
                 JsonFile.VERSION,
                 lostClusterId,
