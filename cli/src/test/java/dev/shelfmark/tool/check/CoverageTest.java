@@ -108,8 +108,9 @@ final class CoverageTest extends TieredCluster {
     void consumersSkipAGapOnlyIfTheLeaderAndTheBucketLackIt() throws IOException {
         whole(segment(0, 99));
         whole(segment(200, 299));
-        localStart(300);
-        assertThat(check("").terminal()).contains("--to-offset 200");
+        // The plugin does not pass a gap that continues on the leader's disk.
+        localStart(150);
+        assertThat(check("").terminal()).contains("--to-offset 150", "kafka-streams-groups.sh");
 
         assertThat(offline("check --wide").exits(1).terminal()).contains("GAP").doesNotContain(SKIP);
         assertThat(shell.runConfigured("check --wide" + BROKERS).exits(1).terminal())
