@@ -60,8 +60,13 @@ public record SegmentRecord(
         return startOffset <= offset && offset <= endOffset;
     }
 
-    /** The offsets of one leader epoch within a segment. The range is never empty, and includes its end. */
-    public record EpochRange(int epoch, long start, long end) {}
+    /** The offsets of one leader epoch within a segment. The range is never empty, and excludes its end. */
+    public record EpochRange(int epoch, long start, long end) {
+        /** Returns the last offset of the range. */
+        public long last() {
+            return end - 1;
+        }
+    }
 
     /**
      * Returns the range of each non-empty epoch, in ascending order. The ranges are clipped to the segment's own
@@ -71,8 +76,8 @@ public record SegmentRecord(
         List<EpochRange> ranges = new ArrayList<>();
         for (int i = 0; i < leaderEpochs.size(); i++) {
             long start = Math.max(startOffset, leaderEpochs.startOffset(i));
-            long end = leaderEpochs.heldEndOffset(i, endOffset);
-            if (start <= end) {
+            long end = leaderEpochs.heldEndOffset(i, endOffset) + 1;
+            if (start < end) {
                 ranges.add(new EpochRange(leaderEpochs.epoch(i), start, end));
             }
         }

@@ -159,7 +159,7 @@ final class SilentLeadersTest extends WatchedTopic {
     void aLeaderThatFallsSilentBeforeTheEpochsAreComparedHidesNoOtherGap() {
         partition.tier(2);
         shell.brokers.epochEnds.put(2, 150L);
-        shell.brokers.onEpochEnds = () -> withhold(OffsetKind.END);
+        shell.brokers.onEpochEnds = () -> withhold(OffsetKind.START);
 
         Shell.Result check = once(Manager.KAFKA, "check --output json").exits(1);
 
@@ -320,7 +320,7 @@ final class SilentLeadersTest extends WatchedTopic {
 
         Shell.Result repair = withoutPausing(() -> repair(" --yes --trust-bucket" + LOSE));
 
-        assertThat(repair.exits(4).err()).contains("no answer from a leader");
+        assertThat(repair.exits(4).err()).contains("cannot list the offsets of");
         assertThat(rows()).allMatch(SegmentRecord::finished).hasSize(1);
     }
 
@@ -334,7 +334,7 @@ final class SilentLeadersTest extends WatchedTopic {
         assertThat(clean("").out()).contains("UNDELETED_SEGMENT");
         withhold(missing);
 
-        assertThat(clean(" --yes").exits(4).err()).contains("no answer from a leader");
+        assertThat(clean(" --yes").exits(4).err()).contains("cannot list the offsets of");
         assertThat(object(payments, silent.segments.get(0), "log")).exists();
     }
 
@@ -347,7 +347,7 @@ final class SilentLeadersTest extends WatchedTopic {
         assertThat(once(Manager.SHELFMARK, "state set " + Shell.CLUSTER + " ready --yes --note test")
                         .exits(4)
                         .err())
-                .contains("no answer from a leader");
+                .contains("cannot list the offsets of");
         assertThat(state()).isEqualTo(ClusterState.RECOVERING);
     }
 }

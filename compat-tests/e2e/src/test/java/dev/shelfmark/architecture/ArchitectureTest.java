@@ -372,6 +372,7 @@ final class ArchitectureTest {
                 "support.kafka",
                 "support.groups",
                 "support.cluster",
+                "support.log",
                 "support.cli",
                 "support.listing",
                 "storage.reader",

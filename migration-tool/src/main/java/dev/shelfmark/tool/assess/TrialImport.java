@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.assess;
 
+import com.google.common.collect.Sets;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
@@ -346,8 +347,10 @@ public final class TrialImport implements AutoCloseable {
         }
     }
 
-    private static void askForAllOffsets(TolerantLeaders leaders, Predicate<TopicIdPartition> wanted) {
-        leaders.logRanges(namesOf(leaders.tieredOffsets(wanted).keySet()));
+    private void askForAllOffsets(TolerantLeaders leaders, Predicate<TopicIdPartition> wanted) {
+        Set<TopicIdPartition> partitions = Set.copyOf(Sets.filter(run.kafka.tieredPartitions(), wanted::test));
+        leaders.tiered(partitions);
+        leaders.ranges(namesOf(partitions));
     }
 
     private static Set<TopicPartition> namesOf(Set<TopicIdPartition> partitions) {

@@ -4,13 +4,12 @@ import dev.shelfmark.tool.migrate.comparison.ReadHole;
 import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.tool.migrate.shared.Obstacles;
 import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.log.LeaderLog;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /** Decides which of the lookups that fail in Kafka's cache a consumer can make. Nobody asks for expired or abandoned records. */
@@ -19,13 +18,9 @@ final class HiddenOffsets {
     private HiddenOffsets() {}
 
     static Optional<Obstacle> find(Brokers kafka, List<ReadHole> holes, String cure) {
-        Map<TopicPartition, Set<Integer>> epochs = new HashMap<>();
-        for (ReadHole hole : holes) {
-            // An epoch starts where the previous one ends.
-            epochs.computeIfAbsent(hole.partition().topicPartition(), unused -> new TreeSet<>())
-                    .addAll(List.of(Math.max(0, hole.epoch() - 1), hole.epoch()));
-        }
-        Map<TopicPartition, LeaderLog> logs = LeaderLog.ask(kafka, epochs);
+        Map<TopicPartition, LeaderLog> logs = LeaderLog.require(
+                kafka,
+                holes.stream().map(hole -> hole.partition().topicPartition()).collect(Collectors.toSet()));
         List<String> hidden = new ArrayList<>();
         for (ReadHole hole : holes) {
             LeaderLog log = logs.get(hole.partition().topicPartition());

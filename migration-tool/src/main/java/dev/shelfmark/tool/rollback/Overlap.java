@@ -3,6 +3,7 @@ package dev.shelfmark.tool.rollback;
 import dev.shelfmark.catalogue.rules.SmallestCover;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.check.snapshot.RecordSet;
+import dev.shelfmark.tool.support.log.LeaderLog;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;

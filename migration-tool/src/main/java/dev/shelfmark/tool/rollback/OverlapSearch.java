@@ -2,15 +2,11 @@ package dev.shelfmark.tool.rollback;
 
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.support.kafka.Brokers;
-import dev.shelfmark.tool.support.kafka.LogRange;
+import dev.shelfmark.tool.support.log.LeaderLog;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
@@ -38,7 +34,11 @@ final class OverlapSearch {
 
     /** Asks the leaders which of the segments belong to their logs. */
     List<Overlap> finish(Brokers kafka) {
-        Map<TopicPartition, LeaderLog> logs = LeaderLog.ask(kafka, epochsInQuestion(kafka));
+        Map<TopicPartition, LeaderLog> logs = LeaderLog.require(
+                kafka,
+                overlapping.keySet().stream()
+                        .map(TopicIdPartition::topicPartition)
+                        .collect(Collectors.toSet()));
         List<Overlap> found = new ArrayList<>();
         overlapping.forEach((partition, segments) -> {
             LeaderLog log = logs.get(partition.topicPartition());
@@ -48,28 +48,5 @@ final class OverlapSearch {
         });
         found.removeIf(overlap -> overlap.secondCopies().isEmpty());
         return found;
-    }
-
-    /** Any leader change can leave segments that overlap in part, and each epoch costs a request, so we skip those. */
-    private Map<TopicPartition, Set<Integer>> epochsInQuestion(Brokers kafka) {
-        Map<TopicPartition, Set<Integer>> epochs = new HashMap<>();
-        if (overlapping.isEmpty()) {
-            return epochs;
-        }
-        Map<TopicPartition, LogRange> ranges = kafka.logRanges(overlapping.keySet().stream()
-                .map(TopicIdPartition::topicPartition)
-                .collect(Collectors.toSet()));
-        overlapping.forEach((partition, segments) -> {
-            LogRange range = ranges.get(partition.topicPartition());
-            if (range != null
-                    && !new Overlap(partition, new LeaderLog(range.start(), new TreeMap<>()), segments)
-                            .secondCopies()
-                            .isEmpty()) {
-                Set<Integer> ofPartition = new TreeSet<>();
-                segments.forEach(segment -> segment.epochRanges().forEach(held -> ofPartition.add(held.epoch())));
-                epochs.put(partition.topicPartition(), ofPartition);
-            }
-        });
-        return epochs;
     }
 }

@@ -290,7 +290,7 @@ final class UntidyHistoryTest extends TieredCluster {
         leaderHas(7, 200, 199, configure());
         shell.brokers.unanswered.put(partition.topicPartition(), missing);
 
-        assertThat(migrate(" --yes").exits(4).err()).contains("no answer from a leader");
+        assertThat(migrate(" --yes").exits(4).err()).contains("cannot list the offsets of");
         assertThat(state()).isEqualTo(ClusterState.IMPORTING);
     }
 

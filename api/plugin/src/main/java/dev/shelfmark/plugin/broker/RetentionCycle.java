@@ -155,7 +155,7 @@ sealed interface RetentionCycle {
             if (segment.state() != COPY_SEGMENT_FINISHED) {
                 return true;
             }
-            finished.add(segment.startOffset(), segment.endOffset());
+            finished.add(segment.startOffset(), segment.endOffset() + 1);
             boolean waits = isLocalAbove(known.beforeAsking(), segment);
             if (waits) {
                 onWait.run();

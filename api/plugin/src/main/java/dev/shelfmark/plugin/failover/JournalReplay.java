@@ -149,7 +149,7 @@ final class JournalReplay {
 
     private static Map<Integer, Long> endOffsets(SegmentRecord segment) {
         return segment.epochRanges().stream()
-                .collect(Collectors.toMap(SegmentRecord.EpochRange::epoch, SegmentRecord.EpochRange::end));
+                .collect(Collectors.toMap(SegmentRecord.EpochRange::epoch, SegmentRecord.EpochRange::last));
     }
 
     private PartitionUpdate updateFor(PartitionKey key, Batch batch, PartitionSummary summary) {

@@ -17,9 +17,9 @@ final class OffsetRangesTest {
             for (int added = 0; added < 10; added++) {
                 assertThat(ranges.highest()).isEqualTo(expected.length() - 1);
                 int start = random.nextInt(30);
-                int end = start + random.nextInt(6);
+                int end = start + 1 + random.nextInt(6);
                 ranges.add(start, end);
-                expected.set(start, end + 1);
+                expected.set(start, end);
                 for (int offset = 0; offset < 40; offset++) {
                     assertThat(ranges.firstMissingFrom(offset)).isEqualTo(expected.nextClearBit(offset));
                 }

@@ -161,7 +161,7 @@ final class DumpTest {
         Shell.Result result = dump(BROKERS).exits(1);
 
         assertThat(offsets(result)).isEmpty();
-        assertThat(result.err()).contains("left out orders-0, because its leader has not confirmed");
+        assertThat(result.err()).contains("left out orders-0, because broker 1 does not answer");
     }
 
     @Test

@@ -2,11 +2,15 @@ package dev.shelfmark.tool.dump;
 
 import dev.shelfmark.tool.storage.reader.OffsetRange;
 import dev.shelfmark.tool.storage.reader.TieredLogReader;
+import dev.shelfmark.tool.support.kafka.Answer;
+import dev.shelfmark.tool.support.kafka.OffsetKind;
 import dev.shelfmark.tool.support.kafka.TolerantLeaders;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -17,13 +21,13 @@ import org.apache.kafka.common.TopicPartition;
 final class GapsAtEnds {
 
     private final TolerantLeaders leaders;
-    private final Map<TopicPartition, Long> localStarts;
+    private final Map<TopicPartition, Answer<ListOffsetsResultInfo>> localStarts;
     private final Consumer<String> doubts;
 
     /** Must be called before the rows of these partitions are read. */
     GapsAtEnds(TolerantLeaders leaders, Set<TopicPartition> partitions, Consumer<String> doubts) {
         this.leaders = leaders;
-        this.localStarts = leaders.localStarts(partitions);
+        this.localStarts = leaders.offsets(partitions, OffsetKind.LOCAL_START);
         this.doubts = doubts;
     }
 
@@ -34,16 +38,16 @@ final class GapsAtEnds {
      * @param reader has returned its last record
      */
     List<OffsetRange> of(TopicPartition name, long earlierLogStart, TieredLogReader reader) {
-
-        long localStart = localStarts.getOrDefault(name, -1L);
-        long logStart = reader.gapsAtEnds(earlierLogStart, localStart).isEmpty()
-                ? earlierLogStart
-                : leaders.logStarts(Set.of(name)).getOrDefault(name, -1L);
-        if (logStart < 0 || localStart < 0) {
-            doubts.accept("cannot tell whether segments are missing at either end of " + name
-                    + ", because its leader has not reported its offsets");
-            return List.of();
-        }
-        return reader.gapsAtEnds(logStart, localStart);
+        Answer<List<OffsetRange>> gaps = Objects.requireNonNull(localStarts.get(name))
+                .flatMap(local ->
+                        reader.gapsAtEnds(earlierLogStart, local.offset()).isEmpty()
+                                ? Answer.of(List.of())
+                                : Objects.requireNonNull(leaders.offsets(Set.of(name), OffsetKind.START)
+                                                .get(name))
+                                        .map(start -> reader.gapsAtEnds(start.offset(), local.offset())));
+        gaps.unknown()
+                .ifPresent(unknown -> doubts.accept("cannot tell whether segments are missing at either end of " + name
+                        + ", because " + unknown.why()));
+        return gaps.orElse(List.of());
     }
 }

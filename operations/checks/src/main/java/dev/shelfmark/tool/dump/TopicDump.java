@@ -7,7 +7,6 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.ListedPartition;
-import dev.shelfmark.tool.storage.reader.LeadersLog;
 import dev.shelfmark.tool.storage.reader.OffsetRange;
 import dev.shelfmark.tool.storage.reader.ReconstructedLog;
 import dev.shelfmark.tool.storage.reader.RecordSelection;
@@ -17,16 +16,16 @@ import dev.shelfmark.tool.storage.reader.TopicRows;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.console.Formats;
-import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.TolerantLeaders;
 import dev.shelfmark.tool.support.kafka.TopicStatus;
+import dev.shelfmark.tool.support.log.LeaderLog;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -68,8 +67,7 @@ record TopicDump(
     void printAsConsumer(List<ListedPartition> listed, PartitionFilter filter, Brokers brokers) {
         ListedPartition any = listed.get(0);
         Uuid topicId = KafkaMapping.uuid(any.key().topicId());
-        TopicStatus status = Objects.requireNonNull(
-                brokers.topicStatuses(Map.of(topicId, any.topicName())).get(topicId));
+        TopicStatus status = brokers.topicStatus(topicId, any.topicName());
         if (status.presence() != TopicStatus.Presence.PRESENT) {
             differences.accept("the brokers do not show this topic, so a consumer would get none of its records"
                     + WITHOUT_BROKERS);
@@ -79,14 +77,24 @@ record TopicDump(
         Map<TopicPartition, ListedPartition> partitions =
                 withUnlisted(listed, status.leaders().keySet(), filter);
         TolerantLeaders leaders = new TolerantLeaders(brokers);
-        Map<TopicPartition, Long> logStarts = leaders.logStarts(partitions.keySet());
+        Map<TopicPartition, Answer<LeaderLog>> logs = LeaderLog.ask(leaders, partitions.keySet());
         leaders.explain(all -> true).forEach(why -> differences.accept("left out " + why + WITHOUT_BROKERS));
         partitions.keySet().removeAll(leaders.unanswered());
         GapsAtEnds ends = new GapsAtEnds(leaders, partitions.keySet(), differences);
         partitions.forEach((name, partition) -> {
-            long logStart = Objects.requireNonNull(logStarts.get(name));
-            leadersLog(brokers, name, TopicRows.live(listing, partition), logStart)
-                    .ifPresent(log -> print(partition, log, reader -> ends.of(name, logStart, reader)));
+            List<SegmentRecord> rows = TopicRows.live(listing, partition);
+            Answer<LeaderLog> current = Objects.requireNonNull(logs.get(name))
+                    .flatMap(log -> rows.stream()
+                                    .anyMatch(row ->
+                                            log.predates(row.leaderEpochs().lastEpoch(), row.endOffset()))
+                            ? LeaderLog.ask(leaders, name)
+                            : Answer.of(log));
+            current.unknown()
+                    .ifPresent(unknown ->
+                            differences.accept("left out " + name + ", because " + unknown.why() + WITHOUT_BROKERS));
+            current.known()
+                    .ifPresent(log -> print(
+                            partition, new ReconstructedLog(rows, log), reader -> ends.of(name, log.start(), reader)));
         });
     }
 
@@ -107,18 +115,6 @@ record TopicDump(
         listed.forEach(
                 partition -> all.put(new TopicPartition(topic, partition.key().partition()), partition));
         return all;
-    }
-
-    private Optional<ReconstructedLog> leadersLog(
-            Brokers brokers, TopicPartition name, List<SegmentRecord> rows, long logStart) {
-        try {
-            return Optional.of(new LeadersLog(brokers, name).of(rows, logStart));
-        } catch (CommandException e) {
-            differences.accept(
-                    "left out " + name + ", because its leader has not confirmed the segments' leader epochs: "
-                            + e.getMessage() + WITHOUT_BROKERS);
-            return Optional.empty();
-        }
     }
 
     private void print(

@@ -2,27 +2,37 @@ package dev.shelfmark.tool.inspect;
 
 import com.google.common.collect.Maps;
 import dev.shelfmark.audit.Lookup;
+import dev.shelfmark.audit.Lookup.Candidate;
 import dev.shelfmark.audit.Partition;
+import dev.shelfmark.audit.Segment;
 import dev.shelfmark.audit.internal.CurrentLog;
 import dev.shelfmark.audit.internal.OffsetLookup;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.tool.storage.reader.LeadersLog;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.Leaders;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
+import dev.shelfmark.tool.support.kafka.TolerantLeaders;
+import dev.shelfmark.tool.support.log.LeaderLog;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -41,26 +51,32 @@ final class SegmentLookup {
 
     private final Question question;
     private final @Nullable Brokers brokers;
+    private final @Nullable Leaders leaders;
     private final @Nullable String clusterOfBrokers;
-    private final Map<TopicIdPartition, PartitionLog> logs;
+    private final Map<TopicIdPartition, PartitionLog> logs = new HashMap<>();
+    private final Map<TopicPartition, Answer<LeaderLog>> leaderLogs = new HashMap<>();
 
     /** Asks the brokers for the logs of the selected partitions, including those that have not uploaded anything yet. */
     SegmentLookup(Question question, PartitionFilter selection, List<Partition> catalogued, @Nullable Brokers brokers) {
         this.question = question;
         this.brokers = brokers;
         this.clusterOfBrokers = brokers == null ? null : brokers.clusterId();
-        this.logs = brokers == null ? Map.of() : selectedLogs(brokers, selection, catalogued);
+        this.leaders = brokers == null ? null : new TolerantLeaders(brokers);
+        if (brokers != null && leaders != null) {
+            askForLogs(brokers, leaders, selection, catalogued);
+        }
     }
 
-    private static Map<TopicIdPartition, PartitionLog> selectedLogs(
-            Brokers brokers, PartitionFilter selection, List<Partition> catalogued) {
+    private void askForLogs(Brokers brokers, Leaders leaders, PartitionFilter selection, List<Partition> catalogued) {
         String cluster = brokers.clusterId();
         Predicate<TopicIdPartition> isSelected = id -> selection.selects(
                 new PartitionKey(cluster, KafkaMapping.uuid(id.topicId()), id.partition()), id.topic());
         Set<String> topics = new TreeSet<>();
         brokers.tieredPartitions().stream().filter(isSelected).forEach(id -> topics.add(id.topic()));
         catalogued.stream().filter(each -> each.cluster().equals(cluster)).forEach(each -> topics.add(each.topic()));
-        return Maps.filterKeys(brokers.logs(topics), isSelected::test);
+        logs.putAll(Maps.filterKeys(leaders.logs(topics), isSelected::test));
+        leaderLogs.putAll(LeaderLog.ask(
+                leaders, logs.values().stream().map(PartitionLog::partition).collect(Collectors.toSet())));
     }
 
     Lookup in(CatalogueListing listing, Partition partition) {
@@ -74,7 +90,17 @@ final class SegmentLookup {
                     (epoch, offset) -> Optional.of("the topic has been deleted, or is hidden from this login");
             return ask(new OffsetLookup(listing, partition, none), 0);
         }
-        return ask(new OffsetLookup(listing, partition, ofLeader(brokers, log)), log.start());
+        OffsetLookup lookup = new OffsetLookup(listing, partition, (epoch, offset) -> whyAbsent(log, epoch, offset));
+        Lookup found = ask(lookup, log.start());
+        Segment first = found.segment().orElse(null);
+        if (first == null || !hasOnlyDeletedMatches(first, log, brokers)) {
+            return found;
+        }
+        List<Candidate> candidates =
+                new ArrayList<>(ask(lookup, first.endOffset() + 1).candidates());
+        candidates.add(new Candidate(
+                first, false, "its only records that are recent enough lie below the log start offset " + log.start()));
+        return new Lookup(candidates);
     }
 
     private Lookup ask(OffsetLookup lookup, long logStart) {
@@ -84,23 +110,43 @@ final class SegmentLookup {
                 : lookup.ofTimestamp(timestamp, Math.max(question.offset(), logStart));
     }
 
-    private static CurrentLog ofLeader(Brokers brokers, PartitionLog log) {
-        return (epoch, offset) -> {
-            if (log.start() < 0) {
-                throw CommandException.kafka(
+    /**
+     * If delete-records has removed the beginning of a segment, the segment's newest timestamp may be that of a deleted
+     * record. The row cannot tell, so we let the leader search the segment.
+     */
+    private boolean hasOnlyDeletedMatches(Segment segment, PartitionLog log, Brokers brokers) {
+        Instant timestamp = question.timestamp();
+        if (timestamp == null || segment.startOffset() >= log.start()) {
+            return false;
+        }
+        // A negative timestamp would ask Kafka for something else.
+        long sinceMs = timestamp.isBefore(Instant.EPOCH) ? 0 : timestamp.toEpochMilli();
+        long offset =
+                require(log, brokers.firstRecordSince(log.partition(), sinceMs)).offset();
+        return offset < 0 || offset > segment.endOffset();
+    }
+
+    private Optional<String> whyAbsent(PartitionLog partition, int epoch, long offset) {
+        LeaderLog log = require(partition, Objects.requireNonNull(leaderLogs.get(partition.partition())));
+        if (log.predates(epoch, offset)) {
+            log = require(partition, LeaderLog.ask(Objects.requireNonNull(leaders), log.partition()));
+        }
+        if (offset < log.start()) {
+            return Optional.of("not readable, because the log starts at offset " + log.start());
+        }
+        return log.mayHave(epoch, offset)
+                ? Optional.empty()
+                : Optional.of("abandoned by an unclean election: the leader's log has no offset " + offset
+                        + " in epoch " + epoch);
+    }
+
+    private static <T> T require(PartitionLog log, Answer<T> answer) {
+        return answer.known()
+                .orElseThrow(() -> CommandException.kafka(
                         "cannot tell which segment of " + log.partition() + " Kafka would read, because "
-                                + log.whyIncomplete().orElseThrow()
+                                + answer.unknown().orElseThrow().why()
                                 + ". To go by the catalogue alone, add --bootstrap-server none",
-                        null);
-            }
-            if (offset < log.start()) {
-                return Optional.of("not readable, because the log starts at offset " + log.start());
-            }
-            return new LeadersLog(brokers, log.partition()).has(epoch, offset)
-                    ? Optional.empty()
-                    : Optional.of("abandoned by an unclean election: the leader's log has no offset " + offset
-                            + " in epoch " + epoch);
-        };
+                        null));
     }
 
     /** Whether the brokers have a selected partition, which the catalogue need not know. */

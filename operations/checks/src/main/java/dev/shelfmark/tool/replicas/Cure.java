@@ -16,6 +16,7 @@ import dev.shelfmark.tool.support.kafka.OffsetKind;
 import dev.shelfmark.tool.support.kafka.Reassigner;
 import dev.shelfmark.tool.support.kafka.Replica;
 import dev.shelfmark.tool.support.kafka.Replicas;
+import dev.shelfmark.tool.support.kafka.Unknown.Cause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -153,12 +154,12 @@ final class Cure {
         Set<Replica> removed = returning.stream()
                 .flatMap(partition -> partition.removed().stream().map(broker -> new Replica(partition.name(), broker)))
                 .collect(Collectors.toSet());
-        Set<TopicPartition> kept =
-                Maps.filterValues(replicas.ask(removed, OffsetKind.START), answer -> !answer.hasNoLog())
-                        .keySet()
-                        .stream()
-                        .map(Replica::partition)
-                        .collect(Collectors.toSet());
+        Set<TopicPartition> kept = Maps.filterValues(
+                        replicas.ask(removed, OffsetKind.START), answer -> !answer.is(Cause.NO_LOG))
+                .keySet()
+                .stream()
+                .map(Replica::partition)
+                .collect(Collectors.toSet());
         return returning.stream()
                 .filter(partition -> !kept.contains(partition.name()))
                 .collect(Collectors.toSet());

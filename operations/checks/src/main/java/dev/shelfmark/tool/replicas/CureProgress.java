@@ -6,7 +6,6 @@ import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.kafka.OffsetKind;
 import dev.shelfmark.tool.support.kafka.Replica;
 import dev.shelfmark.tool.support.kafka.Replicas;
-import dev.shelfmark.tool.support.kafka.Replicas.Answer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.common.TopicPartition;
 
 /** Tells the operator how the cure advances, and the cure for how long it has not. */
@@ -77,16 +77,22 @@ final class CureProgress {
     private long offsetsBehind(Map<Replica, Replica> leaders) {
         Set<Replica> asked = new HashSet<>(leaders.keySet());
         asked.addAll(leaders.values());
-        Map<Replica, Answer> answers = replicas.ask(asked, OffsetKind.END);
+        var answers = replicas.ask(asked, OffsetKind.END);
         long behind = 0;
         for (Map.Entry<Replica, Replica> join : leaders.entrySet()) {
-            long end = Objects.requireNonNull(answers.get(join.getKey())).offset();
+            long end = Objects.requireNonNull(answers.get(join.getKey()))
+                    .map(ListOffsetsResultInfo::offset)
+                    .orElse(-1L);
             if (end > ends.getOrDefault(join.getKey(), 0L)) {
                 ends.put(join.getKey(), end);
                 advanced();
             }
             behind += Math.max(
-                    0, Objects.requireNonNull(answers.get(join.getValue())).offset() - Math.max(0, end));
+                    0,
+                    Objects.requireNonNull(answers.get(join.getValue()))
+                                    .map(ListOffsetsResultInfo::offset)
+                                    .orElse(-1L)
+                            - Math.max(0, end));
         }
         return behind;
     }

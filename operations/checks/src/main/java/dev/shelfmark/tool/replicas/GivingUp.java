@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 
 /**
  * The steps that save and give up the first records of a partition without a whole replica. The operator takes them,
@@ -59,7 +60,8 @@ record GivingUp(Replicas replicas, ToolCommands commands) {
         Replica leader = new Replica(partition.name(), partition.leader());
         long served = Objects.requireNonNull(
                         replicas.ask(Set.of(leader), OffsetKind.LOCAL_START).get(leader))
-                .offset();
+                .map(ListOffsetsResultInfo::offset)
+                .orElse(-1L);
         if (served < partition.start()) {
             return OptionalLong.empty();
         }

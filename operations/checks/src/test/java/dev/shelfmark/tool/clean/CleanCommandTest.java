@@ -423,7 +423,10 @@ final class CleanCommandTest extends TieredCluster {
         localStart(300);
         clean("").exits(0);
         // The first pass looks for a wrong bucket, the second for an old catalogue, and the third deletes.
-        shell.brokers.onLogRanges = () -> shell.brokers.onLogRanges = () -> shell.brokers.leader = null;
+        shell.brokers.onLogRanges = () ->
+                shell.brokers.onLogRanges = () -> shell.brokers.onLeaderLookup = () -> shell.brokers.leader = null;
+        // The partition has a leader again by the time that its log start offset is needed.
+        shell.brokers.onTieredOffsets = () -> shell.brokers.leader = 1;
 
         assertThat(clean(" --yes").exits(1).err()).contains("warning: a partition of orders has no leader");
         assertThat(List.of(orphan, partial)).filteredOn(this::exists).containsExactly(partial);

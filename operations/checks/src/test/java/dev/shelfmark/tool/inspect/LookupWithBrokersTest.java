@@ -18,6 +18,8 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code segments --offset} and {@code --timestamp}, where epoch 0 has tiered the offsets 0 to 415. */
 final class LookupWithBrokersTest {
@@ -120,7 +122,33 @@ final class LookupWithBrokersTest {
 
         assertThat(lookUp("--offset 249").exits(1).out()).contains("the log starts at offset 250");
         assertThat(lookUp("--offset 250").exits(0).out()).contains(selected(straddling));
+        shell.brokers.offsetsByTimestamp.put(Long.MAX_VALUE, 250L);
         assertThat(lookUp("--timestamp 10h").exits(0).out()).contains(selected(straddling));
+    }
+
+    /** After such a segment, Kafka searches on in its local log, or finds nothing. */
+    @ParameterizedTest
+    @ValueSource(longs = {416, -1})
+    void aSegmentWhoseRecentRecordsAreAllBelowTheLogStartIsNotSelected(long leadersAnswer) {
+        log(orders, 250, 416, 500);
+        shell.brokers.offsetsByTimestamp.put(Long.MAX_VALUE, leadersAnswer);
+
+        assertThat(lookUp("--timestamp 10h").exits(0).out())
+                .contains(selected(last), "lie below the log start offset 250")
+                .containsOnlyOnce("true,");
+    }
+
+    @Test
+    void theLeadersAreAskedForTheEpochsOfAllPartitionsAtOnce() {
+        log(orders, 0, 416, 500);
+        for (int topic = 0; topic < 20; topic++) {
+            log(AuditFixture.of(shell.store(), "more-" + topic, 0).put(segment(0, 0, 207, 9)), 0, 208, 300);
+        }
+
+        Result found = shell.runConfigured("segments --timestamp 10h --output json --bootstrap-server b:1");
+
+        assertThat(found.exits(0).values("answer")).hasSize(21).containsOnly("true");
+        assertThat(shell.brokers.epochRequests).isOne();
     }
 
     @Test

@@ -21,8 +21,11 @@ import dev.shelfmark.tool.support.kafka.Replicas;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -76,20 +79,27 @@ abstract class JoinScenarios extends KafkaScenarios {
             replicas.assignments(List.of(topic.name()));
             eventually(
                     "a stalled follower to name its start without an epoch",
-                    () -> assertThat(replicas.ask(Set.of(follower), OffsetKind.START))
-                            .containsEntry(follower, Replicas.Answer.of(100, -1)));
-            assertThat(replicas.ask(Set.of(follower), OffsetKind.END).values())
-                    .extracting(Replicas.Answer::offset)
+                    () -> assertThat(ask(replicas, follower, OffsetKind.START))
+                            .extracting(ListOffsetsResultInfo::offset, ListOffsetsResultInfo::leaderEpoch)
+                            .containsExactly(100L, Optional.empty()));
+            assertThat(ask(replicas, follower, OffsetKind.END).offset())
                     .as("the end of the stalled follower's own log")
-                    .containsExactly(folders(topic, broker(2).data()).get(0).localStart());
+                    .isEqualTo(folders(topic, broker(2).data()).get(0).localStart());
 
             joins.correctAccess(topic);
 
             eventually(
                     "a whole follower to name the epoch",
-                    () -> assertThat(replicas.ask(Set.of(follower), OffsetKind.START))
-                            .containsEntry(follower, Replicas.Answer.of(100, 0)));
+                    () -> assertThat(ask(replicas, follower, OffsetKind.START))
+                            .extracting(ListOffsetsResultInfo::offset, ListOffsetsResultInfo::leaderEpoch)
+                            .containsExactly(100L, Optional.of(0)));
         }
+    }
+
+    private static ListOffsetsResultInfo ask(Replicas replicas, Replica replica, OffsetKind kind) {
+        var answer = Objects.requireNonNull(replicas.ask(Set.of(replica), kind).get(replica));
+        assertThat(answer.unknown()).isEmpty();
+        return answer.known().orElseThrow();
     }
 
     @Test

@@ -7,12 +7,14 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
+import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.Leaders;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
@@ -99,14 +101,11 @@ public final class LateEpochCheck {
         Map<TopicIdPartition, PartitionLog> logs = leaders.logs(
                 suspects.keySet().stream().map(TopicIdPartition::topic).collect(Collectors.toSet()));
         suspects.keySet().retainAll(logs.keySet());
-        Map<TopicPartition, LogRange> ranges = leaders.logRanges(
+        Map<TopicPartition, Answer<LogRange>> ranges = leaders.ranges(
                 suspects.keySet().stream().map(TopicIdPartition::topicPartition).collect(Collectors.toSet()));
-        logs.forEach((id, log) -> {
-            LogRange range = ranges.get(log.partition());
-            if (range != null && range.start() >= 0) {
-                suspects.computeIfPresent(id, (unused, suspect) -> suspect.with(log, range));
-            }
-        });
+        suspects.replaceAll((id, suspect) -> Objects.requireNonNull(ranges.get(id.topicPartition()))
+                .map(range -> suspect.with(Objects.requireNonNull(logs.get(id)), range))
+                .orElse(suspect));
         suspects.values().removeIf(suspect -> !suspect.lacksEpoch() || suspect.range.start() < suspect.segmentsStart);
     }
 

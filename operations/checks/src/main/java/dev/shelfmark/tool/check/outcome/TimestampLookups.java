@@ -3,6 +3,7 @@ package dev.shelfmark.tool.check.outcome;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.time.Duration;
 import java.time.Instant;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -31,7 +32,9 @@ public final class TimestampLookups {
         if (now.isBefore(pausedUntil)) {
             return -1;
         }
-        long offset = brokers.firstOffsetSince(partition, timestampMs);
+        long offset = brokers.firstRecordSince(partition, timestampMs)
+                .map(ListOffsetsResultInfo::offset)
+                .orElse(-1L);
         if (offset >= nextOffset) {
             return offset;
         }

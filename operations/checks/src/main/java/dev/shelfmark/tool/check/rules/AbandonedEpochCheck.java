@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.check.rules;
 
+import com.google.common.collect.Maps;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentRecord.EpochRange;
 import dev.shelfmark.store.SegmentState;
@@ -8,9 +9,9 @@ import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
 import dev.shelfmark.tool.check.snapshot.Sources;
 import dev.shelfmark.tool.support.failure.CommandException;
-import dev.shelfmark.tool.support.kafka.Brokers;
-import dev.shelfmark.tool.support.kafka.LogRange;
+import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.TopicStatus;
+import dev.shelfmark.tool.support.log.LeaderLog;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,12 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
@@ -48,25 +47,16 @@ public final class AbandonedEpochCheck {
      *     the leader's disk, whichever is lowest
      * @param isFollowed whether a later epoch's segment starts no later than the leader's disk
      */
-    private record UnprovedEnd(Finding.Place place, TopicPartition partition, int epoch, long end, boolean isFollowed) {
-        Uuid topicId() {
-            return Uuid.fromString(place.topicId());
-        }
-    }
+    private record UnprovedEnd(
+            Finding.Place place, TopicPartition partition, int epoch, long end, boolean isFollowed) {}
 
     private final Sources sources;
-    private final Brokers brokers;
 
-    /**
-     * The epochs to ask about, with one list per request. A request can name only one epoch per partition, so a
-     * partition's second epoch goes into the second list.
-     */
-    private final List<List<UnprovedEnd>> rounds = new ArrayList<>();
+    private final List<UnprovedEnd> doubts = new ArrayList<>();
 
     /** Creates a check for sources that have brokers. */
     public AbandonedEpochCheck(Sources sources) {
         this.sources = sources;
-        this.brokers = Objects.requireNonNull(sources.brokers());
     }
 
     /**
@@ -85,7 +75,7 @@ public final class AbandonedEpochCheck {
             }
             for (EpochRange range : row.epochRanges()) {
                 starts.merge(range.epoch(), range.start(), Math::min);
-                ends.merge(range.epoch(), range.end() + 1, Math::max);
+                ends.merge(range.epoch(), range.end(), Math::max);
                 if (range.epoch() != row.leaderEpochs().lastEpoch()) {
                     provedEnds.add(range.epoch());
                 }
@@ -94,20 +84,12 @@ public final class AbandonedEpochCheck {
         long laterRecordsStart = Objects.requireNonNull(snapshot.tiered()).localStart();
         long localStart = laterRecordsStart;
         boolean isFollowed = false;
-        int round = 0;
+
         for (Map.Entry<Integer, Long> epoch : ends.descendingMap().entrySet()) {
             long end = Math.min(epoch.getValue(), laterRecordsStart);
             if (!provedEnds.contains(epoch.getKey()) && end > snapshot.log().start()) {
-                if (round == rounds.size()) {
-                    rounds.add(new ArrayList<>());
-                }
-                rounds.get(round++)
-                        .add(new UnprovedEnd(
-                                snapshot.place(),
-                                snapshot.partition().topicPartition(),
-                                epoch.getKey(),
-                                end,
-                                isFollowed));
+                doubts.add(new UnprovedEnd(
+                        snapshot.place(), snapshot.partition().topicPartition(), epoch.getKey(), end, isFollowed));
             }
             laterRecordsStart = Math.min(laterRecordsStart, Objects.requireNonNull(starts.get(epoch.getKey())));
             isFollowed |= Objects.requireNonNull(starts.get(epoch.getKey())) <= localStart;
@@ -116,69 +98,40 @@ public final class AbandonedEpochCheck {
 
     /** Asks the leaders where the epochs really ended, and reports each gap to the consumer. */
     public void finish(Consumer<List<Finding>> found) {
-        for (List<UnprovedEnd> round : rounds) {
-            Map<TopicPartition, Long> realEnds = askLeaders(answerable(round));
-            for (UnprovedEnd doubt : round) {
-                Long realEnd = realEnds.get(doubt.partition());
-                if (realEnd != null) {
-                    gap(doubt, realEnd).ifPresent(gap -> found.accept(List.of(gap)));
-                }
+        Map<TopicPartition, Answer<LeaderLog>> answers = LeaderLog.ask(
+                Objects.requireNonNull(sources.leaders()),
+                doubts.stream().map(UnprovedEnd::partition).collect(Collectors.toSet()));
+        // The run itself reports the partitions whose leader has fallen silent.
+        Map<TopicPartition, LeaderLog> logs =
+                Answer.required(LeaderLog.ACTION, Maps.filterKeys(answers, name -> !sources.isUnanswered(name)));
+        for (UnprovedEnd doubt : doubts) {
+            LeaderLog log = logs.get(doubt.partition());
+            if (log != null && log.endsBefore(doubt.epoch(), doubt.end()) && isSameTopic(doubt)) {
+                found.accept(List.of(gap(doubt, log)));
             }
         }
     }
 
-    /**
-     * Returns the real end of each epoch that ended earlier than the rows suggest. If a topic has been deleted in the
-     * meantime, or a leader has fallen silent, the whole request fails, so we ask again without those partitions.
-     */
-    private Map<TopicPartition, Long> askLeaders(List<UnprovedEnd> doubts) {
-        if (doubts.isEmpty()) {
-            return Map.of();
-        }
-        try {
-            return brokers.earlierEpochEnds(doubts.stream()
-                    .collect(Collectors.toMap(
-                            UnprovedEnd::partition,
-                            doubt -> new OffsetAndMetadata(doubt.end(), Optional.of(doubt.epoch()), ""))));
-        } catch (CommandException e) {
-            sources.findUnanswered(doubts.stream().map(UnprovedEnd::partition).collect(Collectors.toSet()));
-            List<UnprovedEnd> remaining = answerable(doubts);
-            if (remaining.size() == doubts.size()) {
-                throw e;
-            }
-            return askLeaders(remaining);
-        }
+    /** We have asked by name, which a new topic may have taken since the rows were read. */
+    private boolean isSameTopic(UnprovedEnd doubt) {
+        Uuid id = Uuid.fromString(doubt.place().topicId());
+        return Objects.requireNonNull(sources.brokers())
+                        .topicStatus(id, doubt.partition().topic())
+                        .presence()
+                != TopicStatus.Presence.GONE;
     }
 
-    private List<UnprovedEnd> answerable(List<UnprovedEnd> doubts) {
-        Map<Uuid, String> names = new HashMap<>();
-        doubts.forEach(doubt -> names.put(doubt.topicId(), doubt.partition().topic()));
-        Map<Uuid, TopicStatus> statuses = brokers.topicStatuses(names);
-        return doubts.stream()
-                .filter(doubt -> !sources.isUnanswered(doubt.partition()))
-                .filter(doubt ->
-                        Objects.requireNonNull(statuses.get(doubt.topicId())).presence() != TopicStatus.Presence.GONE)
-                .toList();
-    }
-
-    private Optional<Finding> gap(UnprovedEnd doubt, long realEnd) {
-        // Retention may have deleted the later epoch's segments while the rows were read.
-        LogRange log = Objects.requireNonNull(sources.leaders())
-                .logRanges(Set.of(doubt.partition()))
-                .getOrDefault(doubt.partition(), LogRange.UNKNOWN);
-        long start = Math.max(realEnd, log.start());
+    private static Finding gap(UnprovedEnd doubt, LeaderLog log) {
+        long start = log.endOf(doubt.epoch());
         long end = doubt.end() - 1;
-        if (log.start() < 0 || start > end) {
-            return Optional.empty();
-        }
         String detail = "no readable segment holds offsets " + start + " to " + end
                 + ". They are only in segments of leader epoch " + doubt.epoch()
-                + ", but the leader says that this epoch ends before offset " + realEnd
+                + ", but the leader says that this epoch ends before offset " + start
                 + ". If the topic was once compacted, these offsets may simply be empty";
         FindingCause cause = doubt.isFollowed() && start > log.start() ? FindingCause.INNER_GAP : FindingCause.GAP;
-        return Optional.of(Finding.of(cause, doubt.place(), detail)
+        return Finding.of(cause, doubt.place(), detail)
                 .withOffsets(start, end, null)
-                .withAction(new Finding.MoveConsumers()));
+                .withAction(new Finding.MoveConsumers());
     }
 
     public static String whyNotExamined(CommandException failure) {

@@ -5,19 +5,16 @@ import dev.shelfmark.store.SegmentRecord.EpochRange;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
 import dev.shelfmark.tool.check.snapshot.SegmentObjects;
-import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.Answer;
+import dev.shelfmark.tool.support.kafka.Leaders;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
+import dev.shelfmark.tool.support.log.LeaderLog;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.TreeMap;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.TopicPartition;
+import java.util.stream.Collectors;
 
 /**
  * Asks a leader whether an unclean election has cut its log before some tiered segments.
@@ -35,18 +32,18 @@ public final class AbandonedSegments {
      *
      * @param began a time before the leader reported its tiered offsets
      */
-    public static Map<Integer, Long> epochEnds(PartitionSnapshot snapshot, Brokers brokers, Instant began) {
-        Map<Integer, Long> expectedEnds = new TreeMap<>();
-        for (SegmentRecord suspect : suspects(snapshot, began)) {
-            suspect.epochRanges().forEach(range -> expectedEnds.merge(range.epoch(), range.end() + 1, Math::max));
+    public static Answer<Map<Integer, Long>> epochEnds(PartitionSnapshot snapshot, Leaders leaders, Instant began) {
+        List<SegmentRecord> suspects = suspects(snapshot, began);
+        if (suspects.isEmpty()) {
+            return Answer.of(Map.of());
         }
-        TopicPartition partition = snapshot.partition().topicPartition();
-        Map<Integer, Long> realEnds = new HashMap<>();
-        expectedEnds.forEach((epoch, end) -> brokers.earlierEpochEnds(
-                        Map.of(partition, new OffsetAndMetadata(end, Optional.of(epoch), "")))
-                .values()
-                .forEach(realEnd -> realEnds.put(epoch, realEnd)));
-        return realEnds;
+        return LeaderLog.ask(leaders, snapshot.partition().topicPartition())
+                .map(log -> suspects.stream()
+                        .flatMap(suspect -> suspect.epochRanges().stream())
+                        .filter(range -> log.endsBefore(range.epoch(), range.end()))
+                        .map(EpochRange::epoch)
+                        .distinct()
+                        .collect(Collectors.toMap(epoch -> epoch, log::endOf)));
     }
 
     /**
@@ -61,15 +58,11 @@ public final class AbandonedSegments {
         TieredOffsets tiered = Objects.requireNonNull(snapshot.tiered());
         long firstUntiered = tiered.latestTiered() < 0 ? snapshot.log().end() : tiered.latestTiered() + 1;
         List<SegmentRecord> segments = segmentsOf(snapshot);
-        NavigableMap<Integer, Long> laterStarts = laterEpochStarts(segments);
-        segments.removeIf(segment -> {
-            boolean isBeyond =
-                    segment.endOffset() >= firstUntiered && segment.eventTimestampMs() < began.toEpochMilli();
-            Map.Entry<Integer, Long> later =
-                    laterStarts.higherEntry(segment.leaderEpochs().lastEpoch());
-            return !isBeyond && (later == null || later.getValue() > segment.endOffset());
-        });
-        return segments;
+        return segments.stream()
+                .filter(LeaderLog.seemsAbandoned(segments.stream(), Map.of())
+                        .or(segment -> segment.endOffset() >= firstUntiered
+                                && segment.eventTimestampMs() < began.toEpochMilli()))
+                .toList();
     }
 
     /** Returns the finished rows, and the segments that only the bucket has, as far as they reach into the log. */
@@ -83,21 +76,5 @@ public final class AbandonedSegments {
         }
         segments.removeIf(snapshot::isBelowLogStart);
         return segments;
-    }
-
-    /** Returns, for each epoch, the lowest offset that the segments hold in that epoch or in a later one. */
-    private static NavigableMap<Integer, Long> laterEpochStarts(List<SegmentRecord> segments) {
-        NavigableMap<Integer, Long> starts = new TreeMap<>();
-        for (SegmentRecord segment : segments) {
-            for (EpochRange range : segment.epochRanges()) {
-                starts.merge(range.epoch(), range.start(), Math::min);
-            }
-        }
-        long lowest = Long.MAX_VALUE;
-        for (Map.Entry<Integer, Long> epoch : starts.descendingMap().entrySet()) {
-            lowest = Math.min(lowest, epoch.getValue());
-            epoch.setValue(lowest);
-        }
-        return starts;
     }
 }

@@ -11,7 +11,6 @@ import dev.shelfmark.tool.support.kafka.Leaders;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TopicStatus;
 import java.util.List;
-import java.util.Map;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
@@ -34,9 +33,7 @@ public final class EndedTopics {
             return findings;
         }
         TopicIdPartition partition = snapshot.partition();
-        TopicStatus status = brokers.topicStatuses(Map.of(partition.topicId(), partition.topic()))
-                .get(partition.topicId());
-        if (status != null && status.presence() == TopicStatus.Presence.GONE) {
+        if (brokers.topicStatus(partition.topicId(), partition.topic()).presence() == TopicStatus.Presence.GONE) {
             return List.of();
         }
         PartitionLog log = leaders.logs(List.of(partition.topic())).get(partition);

@@ -86,7 +86,7 @@ public final class GapRules {
                         && inFlight.stream().noneMatch(row -> row.startOffset() <= end && start <= row.endOffset())) {
                     gaps.addAll(gapInEpoch(snapshot, start, end, range.epoch()));
                 }
-                ends.merge(range.epoch(), range.end(), Math::max);
+                ends.merge(range.epoch(), range.last(), Math::max);
             }
         }
         return gaps;

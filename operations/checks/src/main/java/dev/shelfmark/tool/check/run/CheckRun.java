@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.check.run;
 
+import com.google.common.collect.Sets;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.store.PartitionKey;
@@ -21,11 +22,14 @@ import dev.shelfmark.tool.check.snapshot.TopicExistence;
 import dev.shelfmark.tool.check.snapshot.Topics;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Acls;
+import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.Leaders;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import dev.shelfmark.tool.support.kafka.TolerantLeaders;
+import dev.shelfmark.tool.support.kafka.Unknown.Cause;
+import dev.shelfmark.tool.support.log.LeaderLog;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -169,15 +173,19 @@ public final class CheckRun {
         }
         try {
             // One partition without a leader would make the whole request time out and fail.
-            Set<TopicIdPartition> leaderless = brokers.leaderlessTieredPartitions();
+            Set<TopicIdPartition> leaderless = Sets.filter(brokers.leaderlessTieredPartitions(), this::isExamined);
             for (TopicIdPartition id : leaderless) {
-                if (isExamined(id)) {
-                    offsets.put(keyOf(id), TieredOffsets.UNKNOWN);
-                    omit(Unexamined.COVERAGE, noLeader(id));
-                }
+                offsets.put(keyOf(id), TieredOffsets.UNKNOWN);
+                omit(Unexamined.COVERAGE, noLeader(id));
             }
-            leaders.tieredOffsets(id -> isExamined(id) && !leaderless.contains(id))
-                    .forEach((id, tiered) -> offsets.put(keyOf(id), tiered));
+            Set<TopicIdPartition> led =
+                    Sets.filter(brokers.tieredPartitions(), id -> isExamined(id) && !leaderless.contains(id));
+            leaders.tiered(Set.copyOf(led))
+                    .forEach((id, tiered) -> offsets.put(
+                            keyOf(id),
+                            tiered.is(Cause.TOO_OLD)
+                                    ? tiered.orFail("list the offsets of " + id.topicPartition())
+                                    : tiered.orElse(TieredOffsets.UNKNOWN)));
         } catch (CommandException e) {
             whyOffsetsAreUnknown =
                     "records may be missing before a partition's first segment or after its last, because the brokers' tiered offsets are unknown: "
@@ -289,21 +297,19 @@ public final class CheckRun {
 
     /** Stops asking after a failure that no silent leader explains, because each may take as long as the client's timeout. */
     private PartitionSnapshot withEpochEnds(PartitionSnapshot snapshot) {
-        Brokers brokers = sources.brokers();
-        if (brokers == null || !asksForEpochEnds) {
+        Leaders leaders = sources.leaders();
+        if (leaders == null || !asksForEpochEnds) {
             return snapshot;
         }
+        TopicPartition partition = snapshot.partition().topicPartition();
         try {
-            return snapshot.withEpochEnds(AbandonedSegments.epochEnds(snapshot, brokers, began));
+            Answer<Map<Integer, Long>> ends = AbandonedSegments.epochEnds(snapshot, leaders, began);
+            return ends.is(Cause.DELETED) || (ends.known().isEmpty() && sources.isUnanswered(partition))
+                    ? snapshot.withLog(LogRange.UNKNOWN)
+                    : snapshot.withEpochEnds(ends.orFail(LeaderLog.ACTION + " " + partition));
         } catch (CommandException e) {
-            if (!sources.findUnanswered(Set.of(snapshot.partition().topicPartition()))
-                    .isEmpty()) {
-                return snapshot.withLog(LogRange.UNKNOWN);
-            }
-            if (!topics.wasDeletedSince(snapshot.key().topicId())) {
-                asksForEpochEnds = false;
-                omit(Unexamined.COVERAGE, AbandonedEpochCheck.whyNotExamined(e));
-            }
+            asksForEpochEnds = false;
+            omit(Unexamined.COVERAGE, AbandonedEpochCheck.whyNotExamined(e));
             return snapshot;
         }
     }

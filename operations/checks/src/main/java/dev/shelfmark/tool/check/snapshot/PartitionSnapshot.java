@@ -168,7 +168,7 @@ public record PartitionSnapshot(
         rows.in(COPY_SEGMENT_FINISHED).stream().filter(this::hasIntactObjects).forEach(copies::add);
         return segment.epochRanges().stream().allMatch(range -> {
             long cut = epochEnds.getOrDefault(range.epoch(), Long.MAX_VALUE);
-            return copies.covers(range, log.start(), Math.min(cut, firstUntiered) - 1);
+            return copies.covers(range, log.start(), Math.min(cut, firstUntiered));
         });
     }
 

@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.check.snapshot;
 
-import com.google.common.collect.DiscreteDomain;
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
@@ -26,11 +25,11 @@ public final class RecordSet {
         return segment.epochRanges().stream().allMatch(range -> covers(range, logStart, range.end()));
     }
 
-    /** Whether the set has those records of a range that lie between two offsets, both included. */
+    /** Whether the set has those records of a range that lie from one offset up to, but without, another. */
     boolean covers(EpochRange range, long from, long to) {
         long first = Math.max(from, range.start());
-        long last = Math.min(to, range.end());
-        return first > last || held(range).encloses(Range.closed(first, last));
+        long end = Math.min(to, range.end());
+        return first >= end || held(range).encloses(Range.closedOpen(first, end));
     }
 
     /** Whether the set has any record of a segment. */
@@ -42,11 +41,7 @@ public final class RecordSet {
         return byEpoch.computeIfAbsent(range.epoch(), unused -> TreeRangeSet.create());
     }
 
-    /**
-     * Returns the offsets in Guava's canonical form, so that a {@link RangeSet} merges adjacent ranges such as 0-9 and
-     * 10-19.
-     */
     private static Range<Long> offsets(EpochRange range) {
-        return Range.closed(range.start(), range.end()).canonical(DiscreteDomain.longs());
+        return Range.closedOpen(range.start(), range.end());
     }
 }

@@ -11,8 +11,6 @@ import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.Leaders;
 import dev.shelfmark.tool.support.kafka.TolerantLeaders;
 import java.time.Instant;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -46,17 +44,6 @@ public record Sources(
     /** Whether a command that only reads has asked for one of this partition's offsets in vain. */
     public boolean isUnanswered(TopicPartition partition) {
         return tolerant != null && tolerant.isUnanswered(partition);
-    }
-
-    /**
-     * Asks again which of these partitions have fallen silent, after some other request about them has failed. For a
-     * command that changes something, the answer is always none, so that the failure stands.
-     */
-    public Set<TopicPartition> findUnanswered(Set<TopicPartition> partitions) {
-        if (tolerant != null) {
-            tolerant.logRanges(partitions);
-        }
-        return partitions.stream().filter(this::isUnanswered).collect(Collectors.toSet());
     }
 
     /** Reads the cluster's current status. */

@@ -25,7 +25,6 @@ import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.Leaders;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
-import dev.shelfmark.tool.support.kafka.TopicStatus;
 import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -254,11 +253,7 @@ public final class Topics {
             // Do not cache this, because another of the topic's partitions may reveal the name.
             return new KnownTopic(TextualId.of(id), existence, null, Map.of(), ofOtherClusters.contains(id));
         }
-        Uuid uuid = KafkaMapping.uuid(id);
-        TopicStatus onBrokers = brokers == null
-                ? null
-                : brokers.topicStatuses(Map.of(uuid, name)).get(uuid);
-        if (onBrokers != null && onBrokers.presence() != Presence.GONE) {
+        if (brokers != null && brokers.topicStatus(KafkaMapping.uuid(id), name).presence() != Presence.GONE) {
             hidden.add(id);
             existence = TopicExistence.UNCERTAIN;
         }
@@ -380,12 +375,11 @@ public final class Topics {
             return false;
         }
         return deletedSince.computeIfAbsent(id, unused -> {
-            Uuid uuid = KafkaMapping.uuid(id);
             String name = Objects.requireNonNull(topics.get(id)).name();
-            TopicStatus onBrokers = Objects.requireNonNull(brokers)
-                    .topicStatuses(Map.of(uuid, name))
-                    .get(uuid);
-            return onBrokers != null && onBrokers.presence() == Presence.GONE;
+            return Objects.requireNonNull(brokers)
+                            .topicStatus(KafkaMapping.uuid(id), name)
+                            .presence()
+                    == Presence.GONE;
         });
     }
 
@@ -404,7 +398,8 @@ public final class Topics {
         Map<PartitionKey, LogRange> logs = new HashMap<>();
         Leaders leaders = sources.leaders();
         if (leaders != null && !led.isEmpty()) {
-            leaders.logRanges(led.keySet()).forEach((partition, log) -> logs.put(led.get(partition), log));
+            leaders.ranges(led.keySet())
+                    .forEach((partition, log) -> logs.put(led.get(partition), log.orElse(LogRange.UNKNOWN)));
         }
         return logs;
     }

@@ -5,14 +5,15 @@ import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.OffsetKind;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
-import dev.shelfmark.tool.support.kafka.TolerantLeaders;
 import dev.shelfmark.tool.support.kafka.TopicStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -36,9 +37,7 @@ final class LocalSearch {
             topicId = id;
             presence = topic.isEmpty()
                     ? TopicStatus.Presence.HIDDEN
-                    : Objects.requireNonNull(
-                                    brokers.topicStatuses(Map.of(id, topic)).get(id))
-                            .presence();
+                    : brokers.topicStatus(id, topic).presence();
             logs = presence == TopicStatus.Presence.PRESENT ? brokers.logs(List.of(topic)) : Map.of();
         }
         if (presence == TopicStatus.Presence.GONE) {
@@ -73,9 +72,10 @@ final class LocalSearch {
     }
 
     private long currentStartOf(PartitionLog log) {
-        return Math.max(
-                log.start(),
-                new TolerantLeaders(brokers).logStarts(Set.of(log.partition())).getOrDefault(log.partition(), -1L));
+        var starts = brokers.askLeaders(Set.of(log.partition()), OffsetKind.START);
+        return Objects.requireNonNull(starts.get(log.partition()))
+                .map(ListOffsetsResultInfo::offset)
+                .orElse(log.start());
     }
 
     /** Kafka deletes only whole segments, so delete-records can leave the log start offset in the middle of a local one. */

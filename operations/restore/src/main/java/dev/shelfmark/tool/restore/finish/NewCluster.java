@@ -5,12 +5,16 @@ import dev.shelfmark.tool.restore.files.Plan;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.KafkaClients;
+import dev.shelfmark.tool.support.kafka.KafkaLeaders;
+import dev.shelfmark.tool.support.kafka.OffsetKind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -22,9 +26,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.RetriableException;
@@ -101,14 +103,13 @@ record NewCluster(KafkaClients kafka, Duration timeout, ProgressDisplay progress
                 .toList();
     }
 
-    Function<Plan.Partition, ListOffsetsResultInfo> offsets(List<Plan.Partition> partitions, OffsetSpec which) {
-        var asked = partitions.stream().collect(Collectors.toMap(Plan.Partition::name, partition -> which));
-        var found = callLeaders(
-                "list offsets",
-                asked.keySet(),
-                timeoutMs -> admin().listOffsets(asked, new ListOffsetsOptions().timeoutMs(timeoutMs))
-                        .all());
-        return partition -> Objects.requireNonNull(found.get(partition.name()));
+    Function<Plan.Partition, ListOffsetsResultInfo> offsets(List<Plan.Partition> partitions, OffsetKind kind) {
+        Set<TopicPartition> names =
+                partitions.stream().map(Plan.Partition::name).collect(Collectors.toSet());
+        var found = call(
+                "list offsets", () -> CompletableFuture.completedFuture(new KafkaLeaders(kafka).offsets(names, kind)));
+        return partition ->
+                Objects.requireNonNull(found.get(partition.name())).orFail("list the offsets of " + partition.name());
     }
 
     /** Sets some settings of a topic, a group or the brokers, and leaves the others as they are. */

@@ -3,6 +3,7 @@ package dev.shelfmark.tool.restore.finish;
 import dev.shelfmark.tool.restore.files.Plan;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.OffsetKind;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -10,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.DeleteRecordsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
 
@@ -21,8 +21,8 @@ record RestoredLogs(NewCluster cluster, Plan plan) {
      * broker's first start fails, because the broker then empties its checkpoint file.
      */
     int restoreStarts() {
-        var starts = cluster.offsets(plan.tiered(), OffsetSpec.earliest());
-        var localStarts = cluster.offsets(plan.tiered(), OffsetSpec.earliestLocal());
+        var starts = cluster.offsets(plan.tiered(), OffsetKind.START);
+        var localStarts = cluster.offsets(plan.tiered(), OffsetKind.LOCAL_START);
         Map<TopicPartition, RecordsToDelete> forgotten = new HashMap<>();
         for (Plan.Partition partition : plan.tiered()) {
             Plan.Log log = partition.log();
@@ -47,8 +47,8 @@ record RestoredLogs(NewCluster cluster, Plan plan) {
      * soon as tiered storage resumes.
      */
     void requireRestored() {
-        var starts = cluster.offsets(plan.tiered(), OffsetSpec.earliest());
-        var localStarts = cluster.offsets(plan.tiered(), OffsetSpec.earliestLocal());
+        var starts = cluster.offsets(plan.tiered(), OffsetKind.START);
+        var localStarts = cluster.offsets(plan.tiered(), OffsetKind.LOCAL_START);
         List<TopicPartition> wrong = new ArrayList<>();
         for (Plan.Partition partition : plan.tiered()) {
             Plan.Log log = partition.log();

@@ -12,6 +12,7 @@ import dev.shelfmark.tool.support.cluster.RetentionLimits;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.groups.LostRange;
 import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.OffsetKind;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -51,8 +51,8 @@ record ResumedRetention(NewCluster cluster, Brokers brokers, CatalogueStore stor
 
     Expiry of(RetentionChange change) {
         List<Plan.Partition> partitions = change.topic().partitions();
-        var starts = cluster.offsets(partitions, OffsetSpec.earliest());
-        var localStarts = cluster.offsets(partitions, OffsetSpec.earliestLocal());
+        var starts = cluster.offsets(partitions, OffsetKind.START);
+        var localStarts = cluster.offsets(partitions, OffsetKind.LOCAL_START);
         Map<TopicPartition, Map<Integer, Long>> localSizes = change.limits().bytes() < 0
                 ? Map.of()
                 : brokers.replicaSizes(change.topic().name());

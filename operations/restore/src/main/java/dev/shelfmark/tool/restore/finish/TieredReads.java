@@ -4,11 +4,11 @@ import com.google.common.collect.Lists;
 import dev.shelfmark.tool.restore.files.Plan;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.OffsetKind;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 
@@ -25,7 +25,7 @@ record TieredReads(NewCluster cluster, Plan plan) {
      * number of such partitions.
      */
     int readEnds() {
-        var starts = cluster.offsets(plan.tiered(), OffsetSpec.earliest());
+        var starts = cluster.offsets(plan.tiered(), OffsetKind.START);
         List<Plan.Partition> partitions = plan.tiered().stream()
                 .filter(partition ->
                         starts.apply(partition).offset() < partition.log().end())

@@ -79,7 +79,7 @@ final class RestoreTopicPlanTest {
         orders.shell.topic(orders.rows.key().topicId(), "orders", -1);
         orders.shell.brokers.hang(new TopicPartition("orders", 0));
 
-        assertThat(plan("").exits(4).err()).contains("no answer from a leader");
+        assertThat(plan("").exits(4).err()).contains("cannot list the offsets of");
         assertThat(objects).doesNotExist();
     }
 

@@ -4,17 +4,18 @@ import com.google.common.collect.Iterables;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentRecord.EpochRange;
 import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.tool.support.log.LeaderLog;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
 
 /**
@@ -48,19 +49,20 @@ public final class ReconstructedLog {
      * @param logStart records below this offset are known to be deleted
      */
     public ReconstructedLog(Collection<SegmentRecord> rows, long logStart) {
-        this(rows, logStart, Map.of());
+        this(rows, logStart, epoch -> logStart, epoch -> Long.MAX_VALUE);
     }
 
-    /**
-     * Reconstructs the log without the records that its leader does not have.
-     *
-     * @param epochEnds for some leader epochs, the offset after their last record in the leader's log
-     */
-    ReconstructedLog(Collection<SegmentRecord> rows, long logStart, Map<Integer, Long> epochEnds) {
+    /** Reconstructs the log without the records that its leader does not have. */
+    public ReconstructedLog(Collection<SegmentRecord> rows, LeaderLog log) {
+        this(rows, log.start(), log::startOf, log::endOf);
+    }
+
+    private ReconstructedLog(
+            Collection<SegmentRecord> rows, long logStart, IntToLongFunction epochStart, IntToLongFunction epochEnd) {
         this.logStart = logStart;
         rows.stream()
                 .filter(row -> row.state() == SegmentState.COPY_SEGMENT_FINISHED)
-                .forEach(row -> addRuns(row, epochEnds));
+                .forEach(row -> addRuns(row, epochStart, epochEnd));
         runs.values().forEach(ofEpoch -> ofEpoch.sort(Comparator.comparingLong(Run::start)));
         Optional<Run> first = Optional.ofNullable(runs.lastEntry())
                 .map(newest -> newest.getValue().get(0));
@@ -72,14 +74,14 @@ public final class ReconstructedLog {
         collectSegments();
     }
 
-    private void addRuns(SegmentRecord segment, Map<Integer, Long> epochEnds) {
+    private void addRuns(SegmentRecord segment, IntToLongFunction epochStart, IntToLongFunction epochEnd) {
         int previous = -1;
         for (EpochRange range : segment.epochRanges()) {
-            long start = Math.max(logStart, range.start());
-            long epochEnd = epochEnds.getOrDefault(range.epoch(), Long.MAX_VALUE);
-            if (range.end() >= logStart && start < epochEnd) {
+            long start = Math.max(range.start(), epochStart.applyAsLong(range.epoch()));
+            long end = Math.min(range.end(), epochEnd.applyAsLong(range.epoch()));
+            if (start < end) {
                 runs.computeIfAbsent(range.epoch(), epoch -> new ArrayList<>())
-                        .add(new Run(range.epoch(), start, Math.min(range.end() + 1, epochEnd), previous, segment));
+                        .add(new Run(range.epoch(), start, end, previous, segment));
                 previous = range.epoch();
             }
         }

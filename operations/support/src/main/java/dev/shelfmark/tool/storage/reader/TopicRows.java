@@ -15,7 +15,6 @@ import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -80,9 +79,7 @@ public final class TopicRows {
     public static Map<Integer, LogRange> logRanges(Brokers brokers, List<ListedPartition> partitions) {
         String topic = partitions.get(0).topicName();
         Uuid id = KafkaMapping.uuid(partitions.get(0).key().topicId());
-        Presence presence = Objects.requireNonNull(
-                        brokers.topicStatuses(Map.of(id, topic)).get(id))
-                .presence();
+        Presence presence = brokers.topicStatus(id, topic).presence();
         if (presence == Presence.HIDDEN) {
             // The brokers have refused this name, so a grant on it shuts nobody out.
             throw CommandException.refused("cannot tell whether " + topic + " still exists, because this login may"

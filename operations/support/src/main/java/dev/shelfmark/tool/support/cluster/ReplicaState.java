@@ -1,14 +1,20 @@
 package dev.shelfmark.tool.support.cluster;
 
-import dev.shelfmark.tool.support.kafka.Replicas.Answer;
+import dev.shelfmark.tool.support.kafka.Answer;
+import dev.shelfmark.tool.support.kafka.Unknown;
+import dev.shelfmark.tool.support.kafka.Unknown.Cause;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Whether a replica of a tiered partition could lead without losing records.
  *
  * @param start the replica's own log start offset, or -1 if it is unknown
  * @param why a clause that can follow "because", for a replica that is late or was not examined
+ * @param cause why the replica or its leader has not answered, or null if both have
  */
-public record ReplicaState(Kind kind, long start, String why) {
+public record ReplicaState(
+        Kind kind, long start, String why, @Nullable Cause cause) {
 
     /** The possible states. */
     public enum Kind {
@@ -30,27 +36,33 @@ public record ReplicaState(Kind kind, long start, String why) {
      * @param start the replica's log start offset
      * @param leader the leader's log start offset
      */
-    static ReplicaState of(Answer end, Answer start, Answer leader) {
-        if (!start.isKnown() || !leader.isKnown()) {
-            return new ReplicaState(Kind.UNEXAMINED, start.offset(), (start.isKnown() ? leader : start).whyUnknown());
+    static ReplicaState of(
+            Answer<ListOffsetsResultInfo> end,
+            Answer<ListOffsetsResultInfo> start,
+            Answer<ListOffsetsResultInfo> leader) {
+        Answer<ReplicaState> state = start.flatMap(own -> leader.flatMap(leaders -> judge(end, own, leaders.offset())));
+        return state.known()
+                .orElseGet(() -> unexamined(
+                        start.map(ListOffsetsResultInfo::offset).orElse(-1L),
+                        state.unknown().orElseThrow()));
+    }
+
+    private static Answer<ReplicaState> judge(
+            Answer<ListOffsetsResultInfo> end, ListOffsetsResultInfo start, long leadersStart) {
+        long own = start.offset();
+        if (own > leadersStart) {
+            String why = "its log starts at offset " + own + ", but its leader's at " + leadersStart;
+            return Answer.of(new ReplicaState(Kind.LATE, own, why, null));
         }
-        if (start.offset() > leader.offset()) {
-            return new ReplicaState(
-                    Kind.LATE,
-                    start.offset(),
-                    "its log starts at offset " + start.offset() + ", but its leader's at " + leader.offset());
+        if (start.leaderEpoch().isPresent()) {
+            return Answer.of(new ReplicaState(Kind.WHOLE, own, "", null));
         }
-        if (start.leaderEpoch() >= 0) {
-            return new ReplicaState(Kind.WHOLE, start.offset(), "");
-        }
-        if (!end.isKnown()) {
-            return new ReplicaState(Kind.UNEXAMINED, start.offset(), end.whyUnknown());
-        }
-        return end.offset() <= leader.offset()
-                ? new ReplicaState(Kind.EMPTY, start.offset(), "")
-                : new ReplicaState(
-                        Kind.LATE,
-                        start.offset(),
-                        "it knows no leader epoch for the log start offset " + start.offset());
+        return end.map(last -> last.offset() <= leadersStart
+                ? new ReplicaState(Kind.EMPTY, own, "", null)
+                : new ReplicaState(Kind.LATE, own, "it knows no leader epoch for the log start offset " + own, null));
+    }
+
+    static ReplicaState unexamined(long start, Unknown unknown) {
+        return new ReplicaState(Kind.UNEXAMINED, start, unknown.why(), unknown.cause());
     }
 }

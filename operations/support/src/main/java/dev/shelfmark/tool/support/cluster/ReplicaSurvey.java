@@ -5,13 +5,14 @@ import com.google.common.collect.Sets;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.tool.support.cluster.ReplicaState.Kind;
 import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.Assignment;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.OffsetKind;
 import dev.shelfmark.tool.support.kafka.Replica;
 import dev.shelfmark.tool.support.kafka.Replicas;
-import dev.shelfmark.tool.support.kafka.Replicas.Answer;
-import dev.shelfmark.tool.support.kafka.TopicInfo;
+import dev.shelfmark.tool.support.kafka.Unknown;
+import dev.shelfmark.tool.support.kafka.Unknown.Cause;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -23,6 +24,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -35,21 +37,13 @@ public final class ReplicaSurvey {
     public static final Duration JOIN_TIME = Duration.ofSeconds(10);
 
     private static final Duration PAUSE = Duration.ofSeconds(1);
-    private static final Answer NOT_ASKED = Answer.unknown("its log has changed while it was examined");
+    private static final Answer<ListOffsetsResultInfo> NOT_ASKED =
+            new Unknown(Cause.FAILED, "its log has changed while it was examined").answer();
 
     private final Map<TopicPartition, Assignment> assignments = new HashMap<>();
     private final Map<Replica, ReplicaState> states = new HashMap<>();
 
     private ReplicaSurvey() {}
-
-    /** Examines all tiered topics that this login may see. */
-    public static ReplicaSurvey ofTieredTopics(Brokers brokers) {
-        List<String> tiered = brokers.topics().values().stream()
-                .filter(TopicInfo::tiered)
-                .map(TopicInfo::name)
-                .toList();
-        return of(brokers, tiered, partition -> true, Set.of());
-    }
 
     /**
      * Examines the wanted partitions of these topics, and waits up to {@link #JOIN_TIME} if a replica looks late.
@@ -81,7 +75,11 @@ public final class ReplicaSurvey {
 
     private static ReplicaState stillLate(ReplicaState state) {
         return state.kind() == Kind.UNEXAMINED
-                ? new ReplicaState(Kind.LATE, state.start(), "it was late when it last answered, and " + state.why())
+                ? new ReplicaState(
+                        Kind.LATE,
+                        state.start(),
+                        "it was late when it last answered, and " + state.why(),
+                        state.cause())
                 : state;
     }
 
@@ -103,9 +101,7 @@ public final class ReplicaSurvey {
 
     /** A broker also needs a moment to create the log of a new topic or replica, and to remove that of a deleted one. */
     private Set<Replica> unsettled() {
-        return Maps.filterValues(
-                        states,
-                        state -> state.kind() == Kind.LATE || state.why().endsWith(Answer.NO_LOG))
+        return Maps.filterValues(states, state -> state.kind() == Kind.LATE || state.cause() == Cause.NO_LOG)
                 .keySet();
     }
 
@@ -116,27 +112,29 @@ public final class ReplicaSurvey {
                 assignment.replicas().forEach(broker -> all.add(new Replica(partition, broker))));
 
         // A log start offset only rises, so a replica that is whole by answers in any order is whole.
-        Map<Replica, Answer> starts = new HashMap<>(replicas.ask(all, OffsetKind.START));
+        Map<Replica, Answer<ListOffsetsResultInfo>> starts = new HashMap<>(replicas.ask(all, OffsetKind.START));
         all.forEach(replica -> states.put(replica, judge(replica, NOT_ASKED, starts)));
 
         Set<Replica> doubtful = Set.copyOf(Sets.filter(
                 all,
                 replica -> state(replica).kind() != Kind.WHOLE
-                        && starts.getOrDefault(replica, NOT_ASKED).isKnown()
-                        && leadersStart(replica, starts).isKnown()));
+                        && starts.getOrDefault(replica, NOT_ASKED).known().isPresent()
+                        && leadersStart(replica, starts).known().isPresent()));
         Set<Replica> leaders = doubtful.stream().map(this::leaderOf).collect(Collectors.toSet());
-        Map<Replica, Answer> ends = replicas.ask(doubtful, OffsetKind.END);
+        var ends = replicas.ask(doubtful, OffsetKind.END);
         starts.putAll(replicas.ask(Sets.difference(doubtful, leaders), OffsetKind.START));
         starts.putAll(replicas.ask(leaders, OffsetKind.START));
         doubtful.forEach(replica -> states.put(replica, judge(replica, ends.getOrDefault(replica, NOT_ASKED), starts)));
     }
 
-    private ReplicaState judge(Replica replica, Answer end, Map<Replica, Answer> starts) {
+    private ReplicaState judge(
+            Replica replica, Answer<ListOffsetsResultInfo> end, Map<Replica, Answer<ListOffsetsResultInfo>> starts) {
         return ReplicaState.of(end, starts.getOrDefault(replica, NOT_ASKED), leadersStart(replica, starts));
     }
 
-    private Answer leadersStart(Replica replica, Map<Replica, Answer> starts) {
-        return starts.getOrDefault(leaderOf(replica), Answer.unknown("there is no leader"));
+    private Answer<ListOffsetsResultInfo> leadersStart(
+            Replica replica, Map<Replica, Answer<ListOffsetsResultInfo>> starts) {
+        return starts.getOrDefault(leaderOf(replica), Unknown.LEADERLESS.answer());
     }
 
     private Replica leaderOf(Replica replica) {
@@ -160,7 +158,9 @@ public final class ReplicaSurvey {
     /** Returns a replica's state. A replica that the survey has not met counts as not examined. */
     public ReplicaState state(Replica replica) {
         ReplicaState state = states.get(replica);
-        return state == null ? new ReplicaState(Kind.UNEXAMINED, -1, "it has just been reassigned") : state;
+        return state == null
+                ? ReplicaState.unexamined(-1, new Unknown(Cause.NO_LOG, "it has just been reassigned"))
+                : state;
     }
 
     /** Returns the late replicas, in order. */

@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongUnaryOperator;
 import java.util.function.ToLongFunction;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -370,7 +371,9 @@ public final class UploadProgress {
         long newestTieredMs = max(tiered, SegmentRecord::maxTimestampMs);
         return log == null || log.newestMs() <= newestTieredMs
                 ? -1
-                : brokers.firstTimestampSince(log.partition(), newestTieredMs + 1);
+                : brokers.firstRecordSince(log.partition(), newestTieredMs + 1)
+                        .map(ListOffsetsResultInfo::timestamp)
+                        .orElse(-1L);
     }
 
     /** Whether the log has records that are not tiered. */

@@ -1,19 +1,21 @@
 package dev.shelfmark.tool.support.kafka;
 
+import com.google.common.collect.Sets;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Unknown.Cause;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -55,11 +57,10 @@ public interface Brokers extends Leaders, AutoCloseable {
      */
     Map<Uuid, TopicStatus> topicStatuses(Map<Uuid, String> names);
 
-    /**
-     * The first local offset of each wanted partition of the tiered topics that this login may see. The records between
-     * the log start and that offset are in the remote storage only. Fails if a partition has no leader.
-     */
-    Map<TopicIdPartition, Long> localStarts(Predicate<TopicIdPartition> wanted);
+    /** Returns one of the {@link #topicStatuses}. */
+    default TopicStatus topicStatus(Uuid id, String name) {
+        return Objects.requireNonNull(topicStatuses(Map.of(id, name)).get(id));
+    }
 
     /** The partitions of the tiered topics that this login may see. */
     Set<TopicIdPartition> tieredPartitions();
@@ -68,24 +69,25 @@ public interface Brokers extends Leaders, AutoCloseable {
     Set<TopicIdPartition> leaderlessTieredPartitions();
 
     /**
-     * The last offset that the leader of each partition counts as uploaded, or -1. Leaves out partitions that do not exist
-     * any more, and fails if a partition has no leader, or a leader is {@linkplain #brokersBefore39 too old}.
-     */
-    Map<TopicPartition, Long> latestTieredOffsets(Set<TopicPartition> partitions);
-
-    /**
-     * Returns the brokers that are older than Kafka 3.9, and so cannot report their {@link #latestTieredOffsets}.
-     * Brokers that do not answer, or that lead no partition in the layout, are left out.
-     */
-    Set<Integer> brokersBefore39(ClusterLayout layout);
-
-    /**
-     * Says which brokers are too old for the plugin; empty if none is known to be.
+     * Says which brokers are older than Kafka 3.9, and so too old for the plugin; empty if none is known to be. Brokers do
+     * not report their version, so we ask each one that leads a partition for an offset that only 3.9 and later know.
      *
      * @param task what needs the plugin, such as "a migration"
      */
     default Optional<String> whyTooOldFor(String task, ClusterLayout layout) {
-        List<String> old = brokersBefore39(layout).stream().map(String::valueOf).toList();
+        Map<Integer, TopicPartition> oneLedByEach = new TreeMap<>();
+        for (ClusterLayout.Topic topic : layout.topics()) {
+            topic.partitions().stream()
+                    .filter(partition -> partition.leader() != null)
+                    .forEach(partition -> oneLedByEach.putIfAbsent(
+                            partition.leader(), new TopicPartition(topic.name(), partition.number())));
+        }
+        var answers = askLeaders(Set.copyOf(oneLedByEach.values()), OffsetKind.LATEST_TIERED);
+        oneLedByEach
+                .values()
+                .removeIf(partition ->
+                        !Objects.requireNonNull(answers.get(partition)).is(Cause.TOO_OLD));
+        List<String> old = oneLedByEach.keySet().stream().map(String::valueOf).toList();
         if (old.isEmpty()) {
             return Optional.empty();
         }
@@ -103,17 +105,15 @@ public interface Brokers extends Leaders, AutoCloseable {
         });
     }
 
-    /** Covers the same partitions as {@link #localStarts}, and fails if a leader does not answer. */
-    @Override
+    /** Returns the {@link #tiered} offsets of the wanted {@link #tieredPartitions}, unless their topic has been deleted since. */
     default Map<TopicIdPartition, TieredOffsets> tieredOffsets(Predicate<TopicIdPartition> wanted) {
-        Map<TopicIdPartition, Long> localStarts = localStarts(wanted);
-        Map<TopicPartition, Long> latest = latestTieredOffsets(localStarts.keySet().stream()
-                .map(TopicIdPartition::topicPartition)
-                .collect(Collectors.toSet()));
-        Map<TopicIdPartition, TieredOffsets> offsets = new HashMap<>();
-        localStarts.forEach((partition, localStart) -> offsets.put(
-                partition, new TieredOffsets(localStart, latest.getOrDefault(partition.topicPartition(), -1L))));
-        return offsets;
+        return Answer.required(
+                "list the offsets of", tiered(Set.copyOf(Sets.filter(tieredPartitions(), wanted::test))));
+    }
+
+    /** Returns the {@link #ranges} of the logs. A partition that the result lacks has been deleted. */
+    default Map<TopicPartition, LogRange> logRanges(Set<TopicPartition> partitions) {
+        return Answer.required("list the offsets of", ranges(partitions));
     }
 
     @Override
@@ -125,12 +125,10 @@ public interface Brokers extends Leaders, AutoCloseable {
     Map<TopicIdPartition, PartitionLog> logs(Collection<String> topics, Set<TopicPartition> skipped);
 
     /**
-     * Asks for one offset of each partition, and returns an entry for each, even if its leader has not answered within
-     * ten seconds. Commands use this through {@link TolerantLeaders}.
-     *
-     * @throws CommandException if a leader is {@linkplain #brokersBefore39 too old} for the question
+     * Like {@link #offsets}, but a partition is unknown if it has no leader, or if that has not answered within ten
+     * seconds. Commands that ask more than once use this through {@link TolerantLeaders}.
      */
-    Map<TopicPartition, OffsetAnswer> askLeaders(Set<TopicPartition> partitions, OffsetKind kind);
+    Map<TopicPartition, Answer<ListOffsetsResultInfo>> askLeaders(Set<TopicPartition> partitions, OffsetKind kind);
 
     /**
      * Returns the size in bytes of each replica of a topic, by broker id. Brokers that do not answer are left out, and
@@ -138,14 +136,8 @@ public interface Brokers extends Leaders, AutoCloseable {
      */
     Map<TopicPartition, Map<Integer, Long>> replicaSizes(String topic);
 
-    /**
-     * Returns the timestamp of the first record at or after {@code timestampMs}, or -1 if there is no such record or
-     * the leader does not answer.
-     */
-    long firstTimestampSince(TopicPartition partition, long timestampMs);
-
-    /** Like {@link #firstTimestampSince}, but returns the record's offset. */
-    long firstOffsetSince(TopicPartition partition, long timestampMs);
+    /** Looks up the first record at or after a time. Its offset and timestamp are -1 if there is none. */
+    Answer<ListOffsetsResultInfo> firstRecordSince(TopicPartition partition, long timestampMs);
 
     /**
      * Reads the records on a leader's disk, including aborted ones, until one of them is what the caller looks
@@ -166,19 +158,6 @@ public interface Brokers extends Leaders, AutoCloseable {
 
     /** Whether {@code metadata.version} shows that every broker runs Kafka 4.0 or newer. */
     boolean runKafka4();
-
-    /**
-     * Returns the offset after the last record of each leader epoch that has ended earlier than expected, as it does after an
-     * unclean election. Needs only Describe on the topics.
-     *
-     * @param expected for each partition a leader epoch, and the offset up to which it is expected to last
-     * @throws CommandException if a leader does not answer
-     */
-    Map<TopicPartition, Long> earlierEpochEnds(Map<TopicPartition, OffsetAndMetadata> expected);
-
-    /** Fails if a leader does not answer, so a partition that the result lacks has been deleted. */
-    @Override
-    Map<TopicPartition, LogRange> logRanges(Set<TopicPartition> partitions);
 
     /**
      * Returns whether each registered broker is active, by broker id. Brokers that are down are included until they are

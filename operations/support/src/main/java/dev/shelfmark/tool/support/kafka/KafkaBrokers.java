@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.support.kafka;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.tool.support.console.Messages;
@@ -15,12 +14,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -32,28 +31,21 @@ import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.DeleteRecordsOptions;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.DescribeConfigsOptions;
-import org.apache.kafka.clients.admin.ListOffsetsOptions;
-import org.apache.kafka.clients.admin.ListOffsetsResult;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.admin.TopicListing;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.consumer.LogTruncationException;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
@@ -78,7 +70,7 @@ public final class KafkaBrokers implements Brokers {
     private final KafkaConnection connection;
     private final KafkaClients kafka;
     private final Admin admin;
-    private final PartitionLogs logs;
+    private final KafkaLeaders leaders;
     private final ReadProber prober;
     private final Replicas replicas;
     private final Set<String> withoutSettings = new HashSet<>();
@@ -92,9 +84,9 @@ public final class KafkaBrokers implements Brokers {
         this.connection = connection;
         this.kafka = new KafkaClients(connection, notices);
         this.admin = kafka.admin();
-        this.logs = new PartitionLogs(kafka, notices);
+        this.leaders = new KafkaLeaders(kafka);
         this.prober = new ReadProber(connection, kafka);
-        this.replicas = new KafkaReplicas(connection, kafka);
+        this.replicas = new KafkaReplicas(kafka);
     }
 
     @Override
@@ -112,14 +104,11 @@ public final class KafkaBrokers implements Brokers {
         List<String> name = List.of(MetadataTopic.NAME);
         return kafka.describe(name).stream().findAny().map(topic -> {
             List<TopicPartition> partitions = KafkaClients.partitions(topic);
-            Map<TopicPartition, LogRange> ranges = logRanges(Set.copyOf(partitions));
+            Map<TopicPartition, Answer<LogRange>> ranges = ranges(Set.copyOf(partitions));
             List<MetadataTopic.Offsets> offsets = new ArrayList<>();
             for (TopicPartition partition : partitions) {
-                LogRange range = ranges.get(partition);
-                if (range == null) {
-                    throw CommandException.kafka(
-                            "the brokers returned no offsets for " + partition + "; try again", null);
-                }
+                LogRange range =
+                        Objects.requireNonNull(ranges.get(partition)).orFail("list the offsets of " + partition);
                 offsets.add(new MetadataTopic.Offsets(partition.partition(), range.start(), range.end()));
             }
             return new MetadataTopic(
@@ -152,31 +141,34 @@ public final class KafkaBrokers implements Brokers {
 
     @Override
     public Map<TopicIdPartition, PartitionLog> logs(Collection<String> topics, Set<TopicPartition> skipped) {
-        return logs.of(topics, skipped);
+        return leaders.logs(topics, skipped);
     }
 
     @Override
-    public Map<TopicPartition, OffsetAnswer> askLeaders(Set<TopicPartition> partitions, OffsetKind kind) {
-        return logs.ask(partitions, kind);
+    public Map<TopicPartition, Answer<ListOffsetsResultInfo>> offsets(Set<TopicPartition> partitions, OffsetKind kind) {
+        return leaders.offsets(partitions, kind);
+    }
+
+    @Override
+    public Map<TopicPartition, Answer<ListOffsetsResultInfo>> askLeaders(
+            Set<TopicPartition> partitions, OffsetKind kind) {
+        return leaders.ask(partitions, kind);
+    }
+
+    @Override
+    public Map<TopicPartition, Answer<NavigableMap<Integer, Long>>> epochEnds(
+            Map<TopicPartition, Integer> firstEpochs) {
+        return leaders.epochEnds(firstEpochs);
     }
 
     @Override
     public Map<TopicPartition, Map<Integer, Long>> replicaSizes(String topic) {
-        return logs.replicaSizes(topic);
+        return leaders.replicaSizes(topic);
     }
 
     @Override
-    public long firstTimestampSince(TopicPartition partition, long timestampMs) {
-        return logs.firstRecordSince(partition, timestampMs)
-                .map(ListOffsetsResultInfo::timestamp)
-                .orElse(-1L);
-    }
-
-    @Override
-    public long firstOffsetSince(TopicPartition partition, long timestampMs) {
-        return logs.firstRecordSince(partition, timestampMs)
-                .map(ListOffsetsResultInfo::offset)
-                .orElse(-1L);
+    public Answer<ListOffsetsResultInfo> firstRecordSince(TopicPartition partition, long timestampMs) {
+        return leaders.firstRecordSince(partition, timestampMs);
     }
 
     @Override
@@ -203,161 +195,65 @@ public final class KafkaBrokers implements Brokers {
                         || topic.getValue().equals(topic.getKey().toString()));
         known.values().removeAll(withoutSettings);
         Map<Uuid, TopicStatus> statuses = new HashMap<>();
-        names.keySet().forEach(id -> statuses.put(id, TopicStatus.of(Presence.HIDDEN)));
-        for (List<Map.Entry<Uuid, String>> batch : Iterables.partition(known.entrySet(), KafkaClients.PER_REQUEST)) {
-            var answers = admin.describeTopics(
-                            batch.stream().map(Map.Entry::getValue).distinct().toList())
-                    .topicNameValues();
-            for (Map.Entry<Uuid, String> topic : batch) {
-                KafkaFuture<TopicDescription> answer = Objects.requireNonNull(answers.get(topic.getValue()));
-                statuses.put(topic.getKey(), status(topic.getKey(), topic.getValue(), answer));
-            }
-        }
+        Map<Uuid, String> replaced = new HashMap<>();
+        kafka.awaitAgreement(replaced.values(), () -> {
+            Set<String> hidden = new HashSet<>();
+            Map<String, TopicDescription> found =
+                    kafka.describe(known.values(), new DescribeTopicsOptions(), (name, failure) -> hidden.add(name));
+            replaced.clear();
+            names.forEach((id, name) -> {
+                TopicDescription topic = found.get(name);
+                if (!known.containsKey(id) || hidden.contains(name)) {
+                    statuses.put(id, TopicStatus.of(Presence.HIDDEN));
+                } else if (topic != null && topic.topicId().equals(id)) {
+                    statuses.put(id, present(topic));
+                } else {
+                    statuses.put(id, TopicStatus.of(Presence.GONE));
+                    if (topic != null) {
+                        replaced.put(id, name);
+                    }
+                }
+            });
+            // A topic with another id has taken the name, unless it is the older one, which a stale broker still has.
+            return kafka.areAbsent(Set.copyOf(replaced.values()), replaced::containsKey);
+        });
         return statuses;
     }
 
-    private TopicStatus status(Uuid id, String name, KafkaFuture<TopicDescription> answer) {
-        try {
-            // A different id means that the topic was deleted, and a new one was created with the same name.
-            return kafka.ifExists("describe the topic " + name, answer)
-                    .filter(topic -> topic.topicId().equals(id))
-                    .map(topic -> KafkaClients.leaders(List.of(topic)).entrySet().stream()
-                            .collect(Collectors.toMap(led -> led.getKey().partition(), Map.Entry::getValue)))
-                    .map(leaders -> new TopicStatus(Presence.PRESENT, leaders))
-                    .orElse(TopicStatus.of(Presence.GONE));
-        } catch (CommandException e) {
-            if (e.getCause() instanceof TopicAuthorizationException || e.getCause() instanceof InvalidTopicException) {
-                return TopicStatus.of(Presence.HIDDEN);
-            }
-            throw e;
-        }
-    }
-
-    @Override
-    public Set<TopicIdPartition> leaderlessTieredPartitions() {
-        Set<TopicIdPartition> leaderless = new HashSet<>();
-        for (TopicDescription topic : describeTieredTopics()) {
-            Set<TopicPartition> led = KafkaClients.leaders(List.of(topic)).keySet();
-            KafkaClients.partitions(topic).stream()
-                    .filter(partition -> !led.contains(partition))
-                    .forEach(partition -> leaderless.add(new TopicIdPartition(topic.topicId(), partition)));
-        }
-        return leaderless;
-    }
-
-    private Collection<TopicDescription> describeTieredTopics() {
-        return kafka.describe(topics().values().stream()
-                .filter(TopicInfo::tiered)
-                .map(TopicInfo::name)
-                .toList());
+    private static TopicStatus present(TopicDescription topic) {
+        return new TopicStatus(
+                Presence.PRESENT,
+                KafkaClients.leaders(List.of(topic)).entrySet().stream()
+                        .collect(Collectors.toMap(led -> led.getKey().partition(), Map.Entry::getValue)));
     }
 
     @Override
     public Set<TopicIdPartition> tieredPartitions() {
-        return describeTieredTopics().stream()
-                .flatMap(topic -> KafkaClients.partitions(topic).stream()
-                        .map(partition -> new TopicIdPartition(topic.topicId(), partition)))
+        return tieredPartitions(any -> true);
+    }
+
+    @Override
+    public Set<TopicIdPartition> leaderlessTieredPartitions() {
+        return tieredPartitions(assignment -> assignment.leader() < 0);
+    }
+
+    private Set<TopicIdPartition> tieredPartitions(Predicate<Assignment> wanted) {
+        List<String> tiered = topics().values().stream()
+                .filter(TopicInfo::tiered)
+                .map(TopicInfo::name)
+                .toList();
+        return Maps.filterValues(replicas.assignments(tiered), wanted::test).entrySet().stream()
+                .map(partition -> new TopicIdPartition(partition.getValue().topicId(), partition.getKey()))
                 .collect(Collectors.toSet());
     }
 
     @Override
-    public Map<TopicIdPartition, Long> localStarts(Predicate<TopicIdPartition> wanted) {
-        Map<TopicPartition, TopicIdPartition> ids = tieredPartitions().stream()
-                .filter(wanted)
-                .collect(Collectors.toMap(TopicIdPartition::topicPartition, id -> id));
-        Map<TopicIdPartition, Long> starts = new HashMap<>();
-        kafka.offsets(ids.keySet(), OffsetKind.LOCAL_START)
-                .forEach((partition, start) -> starts.put(ids.get(partition), start.offset()));
-        return starts;
-    }
-
-    @Override
-    public Map<TopicPartition, Long> latestTieredOffsets(Set<TopicPartition> partitions) {
-        Map<TopicPartition, Long> latest = new HashMap<>();
-        kafka.offsets(partitions, OffsetKind.LATEST_TIERED)
-                .forEach((partition, last) -> latest.put(partition, last.offset()));
-        return latest;
-    }
-
-    @Override
-    public Set<Integer> brokersBefore39(ClusterLayout layout) {
-        // Brokers do not report their version, so we send each one a request that only 3.9 and later understand.
-        Map<Integer, TopicPartition> oneLedByEach = new TreeMap<>();
-        for (ClusterLayout.Topic topic : layout.topics()) {
-            topic.partitions().stream()
-                    .filter(partition -> partition.leader() != null)
-                    .forEach(partition -> oneLedByEach.putIfAbsent(
-                            partition.leader(), new TopicPartition(topic.name(), partition.number())));
-        }
-        ListOffsetsResult answers = admin.listOffsets(
-                Maps.toMap(oneLedByEach.values(), partition -> OffsetSpec.latestTiered()),
-                new ListOffsetsOptions().timeoutMs(ONE_BROKER_TIMEOUT_MS));
-        Set<Integer> old = new TreeSet<>();
-        oneLedByEach.forEach((broker, partition) -> {
-            try {
-                kafka.get("list the offsets of " + partition, answers.partitionResult(partition));
-            } catch (CommandException e) {
-                if (e.getCause() instanceof UnsupportedVersionException) {
-                    old.add(broker);
-                } else if (!(e.getCause() instanceof RetriableException)) {
-                    throw e;
-                }
-            }
-        });
-        return old;
-    }
-
-    /**
-     * Uses a consumer, because the admin client cannot ask where an epoch ends, whereas a consumer does so when it
-     * validates its position before fetching.
-     */
-    @Override
-    public Map<TopicPartition, Long> earlierEpochEnds(Map<TopicPartition, OffsetAndMetadata> expected) {
-        Map<TopicPartition, Long> ends = new HashMap<>();
-        try (KafkaConsumer<byte[], byte[]> consumer = connection.consumer(Map.of())) {
-            consumer.assign(expected.keySet());
-            // Without the partitions' metadata, which this call loads, the consumer would skip the validation.
-            consumer.beginningOffsets(expected.keySet());
-            expected.forEach(consumer::seek);
-            for (TopicPartition partition : expected.keySet()) {
-                awaitValidation(consumer, partition, expected.size(), ends);
-            }
-        } catch (KafkaException e) {
-            throw BrokerErrors.translate(connection, "report where leader epochs end", e);
-        }
-        return ends;
-    }
-
-    /**
-     * Waits until a partition's position has been validated, and records any truncations in {@code ends}. The wait may
-     * be interrupted by the truncation of any other partition, but only once for each, which bounds the loop.
-     */
-    private static void awaitValidation(
-            KafkaConsumer<?, ?> consumer, TopicPartition partition, int partitions, Map<TopicPartition, Long> ends) {
-        for (int attempt = 0; attempt <= partitions; attempt++) {
-            try {
-                consumer.position(partition);
-                return;
-            } catch (LogTruncationException e) {
-                e.divergentOffsets().forEach((truncated, end) -> ends.put(truncated, end.offset()));
-                // A position without an epoch is not validated again.
-                e.partitions().forEach(truncated -> consumer.seek(truncated, 0));
-            }
-        }
-    }
-
-    @Override
-    public Map<TopicPartition, LogRange> logRanges(Set<TopicPartition> partitions) {
-        return kafka.logRanges(partitions);
-    }
-
-    @Override
     public Map<Integer, Boolean> registeredBrokers() {
-        String action = "list the brokers";
+
         var withFenced = admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true));
         Map<Integer, Boolean> brokers = new TreeMap<>();
-        kafka.getUnless(UnsupportedVersionException.class, action, withFenced.nodes())
-                .orElseGet(() -> kafka.get(action, admin.describeCluster().nodes()))
+        kafka.getUnless(UnsupportedVersionException.class, "list the brokers", withFenced.nodes())
+                .orElseGet(kafka::runningBrokers)
                 .forEach(node -> brokers.put(node.id(), !node.isFenced()));
         return brokers;
     }

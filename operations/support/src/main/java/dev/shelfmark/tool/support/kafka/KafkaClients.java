@@ -1,13 +1,14 @@
 package dev.shelfmark.tool.support.kafka;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
-import com.google.common.collect.Sets;
 import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Unknown.Cause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,35 +20,41 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.clients.admin.ListOffsetsOptions;
-import org.apache.kafka.clients.admin.ListOffsetsResult;
-import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
+import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.requests.MetadataResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,6 +84,9 @@ public final class KafkaClients implements AutoCloseable {
 
     private static final Backoff LEADER_LOOKUPS = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(1));
 
+    private static final Duration BETWEEN_LOOKUPS = Duration.ofMillis(200);
+    private static final Duration SECOND_OPINION = Duration.ofSeconds(5);
+
     private final KafkaConnection connection;
     private final Messages notices;
     private final Admin admin;
@@ -99,12 +109,29 @@ public final class KafkaClients implements AutoCloseable {
         return admin;
     }
 
+    KafkaConnection connection() {
+        return connection;
+    }
+
+    Messages notices() {
+        return notices;
+    }
+
     void endBy(@Nullable Deadline end) {
         deadline = end;
     }
 
     long nanosLeft() {
         return deadline == null ? Long.MAX_VALUE : Math.max(LEAST_NANOS, deadline.nanosLeft());
+    }
+
+    /** Returns a time limit that also respects the deadline. */
+    Duration atMost(Duration limit) {
+        return Duration.ofNanos(Math.min(limit.toNanos(), nanosLeft()));
+    }
+
+    private Deadline endOfCall() {
+        return Deadline.in(atMost(Duration.ofMillis(connection.callTimeoutMs())));
     }
 
     /**
@@ -130,10 +157,6 @@ public final class KafkaClients implements AutoCloseable {
             }
             throw e;
         }
-    }
-
-    <T> Optional<T> ifExists(String action, Future<T> answer) {
-        return getUnless(UnknownTopicOrPartitionException.class, action, answer);
     }
 
     /**
@@ -194,52 +217,121 @@ public final class KafkaClients implements AutoCloseable {
         return get("list the topics", admin.listTopics().namesToListings());
     }
 
-    /** Describes those of the topics that exist. */
+    /** Describes those of the topics that exist. See {@link #askAbout} for how we know that one does not. */
     public List<TopicDescription> describe(Collection<String> topics) {
-        List<TopicDescription> described = new ArrayList<>();
-        admin.describeTopics(topics)
-                .topicNameValues()
-                .forEach((name, answer) ->
-                        ifExists("describe the topic " + name, answer).ifPresent(described::add));
-        return described;
+        return List.copyOf(describe(topics, new DescribeTopicsOptions(), KafkaClients::fail)
+                .values());
+    }
+
+    /** Like {@link #describe(Collection)}, but calls {@code denied} for each name that we may not ask about. */
+    Map<String, TopicDescription> describe(
+            Collection<String> topics, DescribeTopicsOptions options, BiConsumer<String, CommandException> denied) {
+        return askAbout(
+                "describe the topic",
+                topics,
+                batch -> admin.describeTopics(batch, options).topicNameValues(),
+                denied);
     }
 
     /** Reads the settings of topics, and returns a lookup by name. A topic that does not exist has empty settings. */
     public Function<String, TopicInfo> settings(Collection<String> topics) {
-        return settings(topics, (topic, failure) -> {
-            throw failure;
-        });
+        return settings(topics, KafkaClients::fail);
     }
 
     /** Like {@link #settings(Collection)}, but calls {@code denied} for each topic whose settings we may not read. */
     Function<String, TopicInfo> settings(Collection<String> topics, BiConsumer<String, CommandException> denied) {
-        Map<String, Config> configs = new HashMap<>();
-        for (List<String> batch : Iterables.partition(topics, PER_REQUEST)) {
-            List<ConfigResource> resources = batch.stream()
-                    .map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic))
-                    .toList();
-            admin.describeConfigs(resources).values().forEach((topic, answer) -> {
-                try {
-                    ifExists("describe the settings of the topic " + topic.name(), answer)
-                            .ifPresent(config -> configs.put(topic.name(), config));
-                } catch (CommandException e) {
-                    if (!(e.getCause() instanceof TopicAuthorizationException)) {
-                        throw e;
-                    }
-                    denied.accept(topic.name(), e);
-                }
-            });
-        }
+        Map<String, Config> configs =
+                askAbout("describe the settings of the topic", topics, this::requestSettings, denied);
         return topic -> new TopicInfo(topic, configs.getOrDefault(topic, new Config(List.of())));
     }
 
+    private Map<String, KafkaFuture<Config>> requestSettings(List<String> topics) {
+        return admin
+                .describeConfigs(Lists.transform(topics, topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic)))
+                .values()
+                .entrySet()
+                .stream()
+                .collect(Collectors.toMap(answer -> answer.getKey().name(), Map.Entry::getValue));
+    }
+
+    static void fail(String topic, CommandException failure) {
+        throw failure;
+    }
+
     /**
-     * The result of {@link #awaitLeaders}.
+     * Asks about topics by name, and returns the answers for those that exist. The request goes to any one broker, whose
+     * metadata may be stale, so we believe that a topic is unknown only if the other brokers {@linkplain #areAbsent agree}.
+     */
+    private <T> Map<String, T> askAbout(
+            String action,
+            Collection<String> topics,
+            Function<List<String>, Map<String, KafkaFuture<T>>> request,
+            BiConsumer<String, CommandException> denied) {
+        Map<String, T> answers = new TreeMap<>();
+        Set<String> unknown = new TreeSet<>(topics);
+        awaitAgreement(unknown, () -> {
+            for (List<String> batch : Lists.partition(List.copyOf(unknown), PER_REQUEST)) {
+                request.apply(batch).forEach((topic, answer) -> {
+                    try {
+                        getUnless(UnknownTopicOrPartitionException.class, action + " " + topic, answer)
+                                .ifPresent(found -> answers.put(topic, found));
+                    } catch (CommandException e) {
+                        if (!(e.getCause() instanceof TopicAuthorizationException
+                                || e.getCause() instanceof InvalidTopicException)) {
+                            throw e;
+                        }
+                        unknown.remove(topic);
+                        denied.accept(topic, e);
+                    }
+                });
+            }
+            unknown.removeAll(answers.keySet());
+            return areAbsent(unknown, anyId -> true);
+        });
+        return answers;
+    }
+
+    /** Repeats a lookup until the brokers agree on which topics exist, and fails if that takes longer than one call may. */
+    void awaitAgreement(Collection<String> disputed, BooleanSupplier lookup) {
+        if (!endOfCall().await(BETWEEN_LOOKUPS, lookup)) {
+            throw new Unknown(Cause.SILENT, "one broker does not know the topic, and the others do not confirm that")
+                    .failure("tell whether " + Formats.some(disputed) + " still exists");
+        }
+    }
+
+    /**
+     * Asks every running broker for these topics, and returns whether none has one with a wanted id. At least half of
+     * the brokers must answer, so that a single one that hangs does not stop every command.
+     */
+    boolean areAbsent(Collection<String> topics, Predicate<Uuid> wanted) {
+        if (topics.isEmpty()) {
+            return true;
+        }
+        Collection<Node> brokers = runningBrokers();
+        var request = new MetadataRequest.Builder(List.copyOf(topics), false);
+        var responses = DirectRequests.send(connection, Maps.toMap(brokers, broker -> request), atMost(SECOND_OPINION));
+        return 2 * responses.size() >= brokers.size()
+                && responses.values().stream()
+                        .flatMap(response -> ((MetadataResponse) response).topicMetadata().stream())
+                        .allMatch(topic ->
+                                topic.error() == Errors.UNKNOWN_TOPIC_OR_PARTITION || !wanted.test(topic.topicId()));
+    }
+
+    Collection<Node> runningBrokers() {
+        return get("list the brokers", admin.describeCluster().nodes());
+    }
+
+    /**
+     * The leaders to which a request can go.
      *
-     * @param partitions the requested partitions, apart from those whose topic has been deleted
+     * @param leaders the leader of each requested partition, or -1. Partitions of deleted topics are left out
      * @param timeoutMs the time that is left for the request to the leaders
      */
-    public record Led(Set<TopicPartition> partitions, int timeoutMs) {}
+    public record Led(Map<TopicPartition, Integer> leaders, int timeoutMs) {
+        public Set<TopicPartition> partitions() {
+            return leaders.keySet();
+        }
+    }
 
     /**
      * Waits until all of these partitions have a leader. Call this before a request to their leaders, because Kafka's
@@ -250,94 +342,33 @@ public final class KafkaClients implements AutoCloseable {
      * @throws CommandException with a {@linkplain CommandException#isRetriable retriable} cause if the time runs out
      */
     public Led awaitLeaders(String action, Collection<TopicPartition> partitions) {
-        Set<String> names = partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet());
-        List<TopicDescription> topics = describe(names);
-        long callNanos = TimeUnit.MILLISECONDS.toNanos(connection.callTimeoutMs());
-        Deadline limit = Deadline.in(Duration.ofNanos(Math.min(callNanos, nanosLeft())));
+        Map<TopicPartition, Integer> leaders = leadersOf(partitions);
+        Deadline limit = endOfCall();
         Deadline quiet = Deadline.in(Duration.ofNanos(QUIET_NANOS));
-        for (int attempt = 1; ; attempt++) {
-            Set<TopicPartition> existing = existing(partitions, topics);
-            Set<TopicPartition> leaderless =
-                    Sets.difference(existing, leaders(topics).keySet());
-            if (leaderless.isEmpty()) {
-                return new Led(existing, (int) TimeUnit.NANOSECONDS.toMillis(Math.max(LEAST_NANOS, limit.nanosLeft())));
-            }
+        for (int attempt = 1; leaders.containsValue(-1); attempt++) {
             if (quiet.passed()) {
                 noticeWaiting();
             }
             if (limit.passed() || !Backoff.sleep(limit.left(LEADER_LOOKUPS.limit(attempt)))) {
-                throw timedOut(action, "there is no leader for " + Formats.some(leaderless, NAMED_PARTITIONS));
+                String names =
+                        Formats.some(Maps.filterValues(leaders, id -> id < 0).keySet(), NAMED_PARTITIONS);
+                throw new Unknown(Cause.NO_LEADER, "there is no leader for " + names).failure(action);
             }
-            topics = describe(names);
+            leaders = leadersOf(partitions);
         }
+        return new Led(leaders, (int) TimeUnit.NANOSECONDS.toMillis(Math.max(LEAST_NANOS, limit.nanosLeft())));
     }
 
-    private static Set<TopicPartition> existing(Collection<TopicPartition> partitions, List<TopicDescription> topics) {
-        Set<String> names = topics.stream().map(TopicDescription::name).collect(Collectors.toSet());
-        return partitions.stream()
-                .filter(partition -> names.contains(partition.topic()))
-                .collect(Collectors.toCollection(() -> new TreeSet<>(BY_NAME)));
-    }
-
-    /** Reports a timeout whose cause we know better than {@link #translate} could find out. */
-    private static CommandException timedOut(String action, String why) {
-        return CommandException.kafka(
-                "cannot " + action + ", because " + why, new org.apache.kafka.common.errors.TimeoutException(why));
-    }
-
-    /** See {@link Brokers#logRanges}. */
-    public Map<TopicPartition, LogRange> logRanges(Set<TopicPartition> partitions) {
-        // Ask for the starts first, because OffsetKind explains a missing end on the assumption that the leader
-        // answers.
-        Map<TopicPartition, ListOffsetsResultInfo> starts = offsets(partitions, OffsetKind.START);
-        Map<TopicPartition, LogRange> ranges = new HashMap<>();
-        offsets(partitions, OffsetKind.END).forEach((partition, end) -> {
-            ListOffsetsResultInfo start = starts.get(partition);
-            if (start != null) {
-                int epoch = start.leaderEpoch().orElse(-1);
-                ranges.put(partition, new LogRange(start.offset(), epoch, end.offset()));
-            }
-        });
-        return ranges;
-    }
-
-    /**
-     * Lists offsets, skipping partitions that have been deleted since the caller listed them. Kafka's client remembers
-     * their leaders, and would otherwise keep asking those brokers until it timed out.
-     */
-    Map<TopicPartition, ListOffsetsResultInfo> offsets(Collection<TopicPartition> partitions, OffsetKind kind) {
-        Led led = awaitLeaders("list offsets", partitions);
-        ListOffsetsResult answers = admin.listOffsets(
-                Maps.toMap(led.partitions(), partition -> kind.spec()),
-                new ListOffsetsOptions().timeoutMs(led.timeoutMs()));
-        Map<TopicPartition, ListOffsetsResultInfo> offsets = new HashMap<>();
-        for (TopicPartition partition : led.partitions()) {
-            String action = "list the offsets of " + partition;
-            Future<ListOffsetsResultInfo> answer = answers.partitionResult(partition);
-            Throwable failure = failureOf(action, answer).orElse(null);
-            if (failure == null) {
-                offsets.put(partition, get(action, answer));
-            } else if (!(failure instanceof UnknownTopicOrPartitionException)) {
-                requireSupported(kind, failure);
-                List<TopicDescription> topic = describe(List.of(partition.topic()));
-                if (!topic.isEmpty()) {
-                    throw failure instanceof org.apache.kafka.common.errors.TimeoutException
-                            ? timedOut(action, kind.whyUnknown(leaders(topic).getOrDefault(partition, -1)))
-                            : translate(action, failure);
-                }
-            }
-        }
-        return offsets;
-    }
-
-    /** Fails if a leader has not told this kind of offset because it is too old, which is no outage. */
-    void requireSupported(OffsetKind kind, Throwable failure) {
-        if (kind == OffsetKind.LATEST_TIERED && failure instanceof UnsupportedVersionException) {
-            throw CommandException.kafka(
-                    "the brokers at " + connection
-                            + " cannot report which offsets are tiered, because that needs Kafka 3.9 or newer",
-                    failure);
-        }
+    /** Returns the leader of each partition, or -1 if it has none, and leaves out the partitions of deleted topics. */
+    Map<TopicPartition, Integer> leadersOf(Collection<TopicPartition> partitions) {
+        Map<String, TopicDescription> topics = Maps.uniqueIndex(
+                describe(partitions.stream().map(TopicPartition::topic).toList()), TopicDescription::name);
+        Map<TopicPartition, Integer> all = leaders(topics.values());
+        Map<TopicPartition, Integer> leaders = new TreeMap<>(BY_NAME);
+        partitions.stream()
+                .filter(partition -> topics.containsKey(partition.topic()))
+                .forEach(partition -> leaders.put(partition, all.getOrDefault(partition, -1)));
+        return leaders;
     }
 
     /** A topic's partitions, in order. */

@@ -1,10 +1,8 @@
 package dev.shelfmark.tool.support.kafka;
 
-import com.google.common.collect.Iterables;
-import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
-import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,6 +18,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
  * Reads a {@link ClusterLayout}. It sends no requests to partition leaders, so it works while they are down, and it
@@ -50,7 +49,14 @@ final class LayoutReader {
                         readable.contains(topic.name()) ? settings.apply(topic.name()) : null))
                 .toList();
         // Ask for a random name. Brokers only admit that a topic does not exist if the login may describe it.
-        boolean seesAll = presence("shelfmark-" + UUID.randomUUID()) != Presence.HIDDEN;
+        var random = kafka.admin()
+                .describeTopics(List.of("shelfmark-" + UUID.randomUUID()))
+                .allTopicNames();
+        Throwable answer = kafka.failureOf("describe a topic", random).orElse(null);
+        if (!(answer instanceof TopicAuthorizationException)) {
+            kafka.getUnless(UnknownTopicOrPartitionException.class, "describe a topic", random);
+        }
+        boolean seesAll = !(answer instanceof TopicAuthorizationException);
         return new ClusterLayout(registeredBrokers, topics, presence(MetadataTopic.NAME), seesAll);
     }
 
@@ -68,14 +74,10 @@ final class LayoutReader {
     }
 
     private Presence presence(String topic) {
-        try {
-            return kafka.describe(List.of(topic)).isEmpty() ? Presence.GONE : Presence.PRESENT;
-        } catch (CommandException e) {
-            if (e.getCause() instanceof TopicAuthorizationException) {
-                return Presence.HIDDEN;
-            }
-            throw e;
-        }
+        Set<String> hidden = new HashSet<>();
+        boolean exists = !kafka.describe(List.of(topic), new DescribeTopicsOptions(), (name, why) -> hidden.add(name))
+                .isEmpty();
+        return exists ? Presence.PRESENT : hidden.isEmpty() ? Presence.GONE : Presence.HIDDEN;
     }
 
     private List<TopicDescription> describeAll() {
@@ -84,15 +86,8 @@ final class LayoutReader {
                 kafka.admin()
                         .listTopics(new ListTopicsOptions().listInternal(true))
                         .names());
-        List<TopicDescription> described = new ArrayList<>();
-        for (List<String> batch : Iterables.partition(new TreeSet<>(names), KafkaClients.PER_REQUEST)) {
-            kafka.admin()
-                    .describeTopics(batch, new DescribeTopicsOptions().includeAuthorizedOperations(true))
-                    .topicNameValues()
-                    .forEach((name, answer) ->
-                            kafka.ifExists("describe the topic " + name, answer).ifPresent(described::add));
-        }
-        return described;
+        var options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
+        return List.copyOf(kafka.describe(names, options, KafkaClients::fail).values());
     }
 
     /** If the brokers do not list the authorized operations, all are assumed. A forbidden request then fails later. */

@@ -1,8 +1,9 @@
 package dev.shelfmark.tool.support.kafka;
 
+import dev.shelfmark.tool.support.kafka.Unknown.Cause;
 import org.apache.kafka.clients.admin.OffsetSpec;
 
-/** The offsets that a leader can be asked for, each with the likely reason why an answer is missing. */
+/** The offsets that a broker can be asked for. */
 public enum OffsetKind {
     START,
     END,
@@ -22,22 +23,17 @@ public enum OffsetKind {
     }
 
     /**
-     * Returns a clause that can follow "because". A working leader always reports where its log starts, but a new one
-     * holds the later offsets back until its high watermark has caught up, which needs enough replicas in sync.
-     *
-     * @param leader -1 if there is none
+     * Returns the likely reason why a leader has not told this offset. A working leader always reports where its log
+     * starts, but a new one holds the later offsets back until its high watermark has caught up, which needs enough
+     * replicas in sync.
      */
-    String whyUnknown(int leader) {
-        if (leader < 0) {
-            return "there is no leader";
-        }
-        String broker = "broker " + leader;
-        return switch (this) {
+    Unknown silenceOf(int leader) {
+        String what = switch (this) {
             case START, LOCAL_START ->
-                broker + " does not answer. It may be hanging, may have just stopped, or may be unreachable from this"
-                        + " machine";
-            case END -> broker + " does not report where the log ends" + BELOW_MIN_ISR;
-            case LATEST_TIERED -> broker + " does not report where the tiered records end" + BELOW_MIN_ISR;
+                "does not answer. It may be hanging, may have just stopped, or may be unreachable from this machine";
+            case END -> "does not report where the log ends" + BELOW_MIN_ISR;
+            case LATEST_TIERED -> "does not report where the tiered records end" + BELOW_MIN_ISR;
         };
+        return leader < 0 ? Unknown.LEADERLESS : new Unknown(Cause.SILENT, "broker " + leader + " " + what);
     }
 }

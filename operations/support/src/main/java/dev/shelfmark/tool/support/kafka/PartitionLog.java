@@ -32,10 +32,14 @@ public record PartitionLog(
 
     /** Returns the likely reason why an offset is unknown, as a clause that can follow "because"; empty if none is. */
     public Optional<String> whyIncomplete() {
+        return unknown().map(Unknown::why);
+    }
+
+    Optional<Unknown> unknown() {
         if (start < 0 || localStart < 0) {
-            return Optional.of(OffsetKind.START.whyUnknown(leader));
+            return Optional.of(OffsetKind.START.silenceOf(leader));
         }
-        return end < 0 || stable < 0 ? Optional.of(OffsetKind.END.whyUnknown(leader)) : Optional.empty();
+        return end < 0 || stable < 0 ? Optional.of(OffsetKind.END.silenceOf(leader)) : Optional.empty();
     }
 
     /** Returns the same log with another size on disk. */

@@ -35,7 +35,8 @@ public record ReplicationWait(KafkaClients kafka, String topic, long firstProduc
         Map<TopicPartition, LogRange> ranges = new HashMap<>();
         BooleanSupplier isReplicated = () -> {
             checkpoint.run();
-            ranges.putAll(kafka.logRanges(firstOffsets.keySet()));
+            ranges.putAll(
+                    Answer.required("list the offsets of", new KafkaLeaders(kafka).ranges(firstOffsets.keySet())));
             return producers.entrySet().stream()
                     .allMatch(each -> firstOffsets.getOrDefault(each.getKey(), 0L) + appended(each.getValue())
                             <= ranges.getOrDefault(each.getKey(), LogRange.UNKNOWN)

@@ -3,22 +3,26 @@ package dev.shelfmark.tool.support.kafka;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.kafka.Unknown.Cause;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Asks leaders for offsets in such a way that a partition without an answer costs only that partition. Such a partition
- * gets an unknown value, and is never skipped, because a skipped partition would look deleted. Use this only in
+ * Asks leaders for offsets in such a way that a partition without an answer costs only that partition. Its answer is
+ * {@link Unknown}. Use this only in
  * commands that change nothing, and that {@linkplain #explain say} what they have left out.
  *
  * <p>A partition that has failed to answer is not asked again, so use a new instance for each run. Not thread-safe.
@@ -27,51 +31,26 @@ public final class TolerantLeaders implements Leaders {
 
     private final Brokers brokers;
     private final Set<TopicPartition> asked = new HashSet<>();
-    private final Map<TopicPartition, String> whyUnanswered = new TreeMap<>(KafkaClients.BY_NAME);
+    private final Map<TopicPartition, Unknown> whyUnanswered = new TreeMap<>(KafkaClients.BY_NAME);
 
     public TolerantLeaders(Brokers brokers) {
         this.brokers = brokers;
     }
 
-    /** Returns each partition's log start offset, or -1 if it is unknown. */
-    public Map<TopicPartition, Long> logStarts(Set<TopicPartition> partitions) {
-        return Maps.transformValues(ask(partitions, OffsetKind.START), OffsetAnswer::offset);
-    }
-
-    /** Returns the first offset on the disk of each partition's leader, or -1 if it is unknown. */
-    public Map<TopicPartition, Long> localStarts(Set<TopicPartition> partitions) {
-        return Maps.transformValues(ask(partitions, OffsetKind.LOCAL_START), OffsetAnswer::offset);
-    }
-
-    /** A partition gets {@link LogRange#UNKNOWN} if any of its offsets has been missing, or if it no longer exists. */
     @Override
-    public Map<TopicPartition, LogRange> logRanges(Set<TopicPartition> partitions) {
-        Map<TopicPartition, OffsetAnswer> starts = ask(partitions, OffsetKind.START);
-        Map<TopicPartition, LogRange> ranges = new HashMap<>();
-        ask(partitions, OffsetKind.END).forEach((partition, end) -> {
-            OffsetAnswer start = starts.getOrDefault(partition, end);
-            ranges.put(
-                    partition,
-                    end.isKnown() ? new LogRange(start.offset(), start.leaderEpoch(), end.offset()) : LogRange.UNKNOWN);
-        });
-        return ranges;
+    public Map<TopicPartition, Answer<ListOffsetsResultInfo>> offsets(Set<TopicPartition> partitions, OffsetKind kind) {
+        int known = whyUnanswered.size();
+        var answers = askOnce(partitions, answering -> brokers.askLeaders(answering, kind));
+        afterAsking(partitions, known);
+        return answers;
     }
 
-    /** A partition gets {@link TieredOffsets#UNKNOWN} if any of its offsets has been missing. */
     @Override
-    public Map<TopicIdPartition, TieredOffsets> tieredOffsets(Predicate<TopicIdPartition> wanted) {
-        Map<TopicPartition, TopicIdPartition> ids = brokers.tieredPartitions().stream()
-                .filter(wanted)
-                .collect(Collectors.toMap(TopicIdPartition::topicPartition, id -> id));
-        Map<TopicPartition, OffsetAnswer> localStarts = ask(ids.keySet(), OffsetKind.LOCAL_START);
-        Map<TopicIdPartition, TieredOffsets> offsets = new HashMap<>();
-        ask(ids.keySet(), OffsetKind.LATEST_TIERED).forEach((partition, latest) -> {
-            long localStart = localStarts.getOrDefault(partition, latest).offset();
-            offsets.put(
-                    ids.get(partition),
-                    latest.isKnown() ? new TieredOffsets(localStart, latest.offset()) : TieredOffsets.UNKNOWN);
-        });
-        return offsets;
+    public Map<TopicPartition, Answer<NavigableMap<Integer, Long>>> epochEnds(
+            Map<TopicPartition, Integer> firstEpochs) {
+        return askOnce(
+                firstEpochs.keySet(),
+                answering -> brokers.epochEnds(Maps.filterKeys(firstEpochs, answering::contains)));
     }
 
     @Override
@@ -83,18 +62,11 @@ public final class TolerantLeaders implements Leaders {
             // Callers report the partitions that have never had a leader, but cannot know of one that has lost it.
             if (log.leader() >= 0 || asked.contains(log.partition())) {
                 led.add(log.partition());
-                log.whyIncomplete().ifPresent(why -> whyUnanswered.putIfAbsent(log.partition(), why));
+                log.unknown().ifPresent(why -> whyUnanswered.putIfAbsent(log.partition(), why));
             }
         }
         afterAsking(led, known);
         return logs;
-    }
-
-    private Map<TopicPartition, OffsetAnswer> ask(Set<TopicPartition> partitions, OffsetKind kind) {
-        int known = whyUnanswered.size();
-        Map<TopicPartition, OffsetAnswer> answers = askOnce(partitions, kind);
-        afterAsking(partitions, known);
-        return answers;
     }
 
     /**
@@ -104,21 +76,26 @@ public final class TolerantLeaders implements Leaders {
     private void afterAsking(Set<TopicPartition> partitions, int unansweredBefore) {
         if (whyUnanswered.size() > unansweredBefore) {
             Set<TopicPartition> others = Sets.difference(asked, partitions);
-            askOnce(others, OffsetKind.START);
-            askOnce(others, OffsetKind.END);
+            askOnce(others, answering -> brokers.askLeaders(answering, OffsetKind.START));
+            askOnce(others, answering -> brokers.askLeaders(answering, OffsetKind.END));
         }
         asked.addAll(partitions);
     }
 
-    private Map<TopicPartition, OffsetAnswer> askOnce(Set<TopicPartition> partitions, OffsetKind kind) {
+    private <T> Map<TopicPartition, Answer<T>> askOnce(
+            Set<TopicPartition> partitions, Function<Set<TopicPartition>, Map<TopicPartition, Answer<T>>> question) {
         Set<TopicPartition> answering = Set.copyOf(Sets.difference(partitions, whyUnanswered.keySet()));
-        Map<TopicPartition, OffsetAnswer> answers =
-                new HashMap<>(answering.isEmpty() ? Map.of() : brokers.askLeaders(answering, kind));
+        Map<TopicPartition, Answer<T>> answers =
+                new HashMap<>(answering.isEmpty() ? Map.of() : question.apply(answering));
+        answers.forEach((partition, answer) -> answer.unknown()
+                // A broker that is too old for one question still answers the others.
+                .filter(unknown -> unknown.cause() != Cause.TOO_OLD)
+                .ifPresent(unknown -> whyUnanswered.put(partition, unknown)));
         for (TopicPartition partition : partitions) {
-            OffsetAnswer answer = answers.computeIfAbsent(partition, notAsked -> OffsetAnswer.unknown(-1));
-            if (!answer.isKnown()) {
-                whyUnanswered.putIfAbsent(partition, kind.whyUnknown(answer.leader()));
-            }
+            answers.computeIfAbsent(
+                    partition,
+                    skipped ->
+                            Objects.requireNonNull(whyUnanswered.get(skipped)).answer());
         }
         return answers;
     }
@@ -140,7 +117,7 @@ public final class TolerantLeaders implements Leaders {
     public List<String> explain(Predicate<TopicPartition> wanted) {
         Map<String, List<TopicPartition>> byCause = new TreeMap<>();
         Maps.filterKeys(whyUnanswered, wanted::test)
-                .forEach((partition, why) -> byCause.computeIfAbsent(why, unused -> new ArrayList<>())
+                .forEach((partition, unknown) -> byCause.computeIfAbsent(unknown.why(), unused -> new ArrayList<>())
                         .add(partition));
         return byCause.entrySet().stream()
                 .map(cause ->

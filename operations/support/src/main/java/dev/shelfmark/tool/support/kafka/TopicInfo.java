@@ -55,13 +55,6 @@ public record TopicInfo(String name, Config config) {
         return number(TopicConfig.MAX_MESSAGE_BYTES_CONFIG);
     }
 
-    /** Returns how old the timestamp of a new record may be, which is unlimited if the brokers replace it. */
-    public long maxRecordAgeMs() {
-        return text(TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG).equals("CreateTime")
-                ? number(TopicConfig.MESSAGE_TIMESTAMP_BEFORE_MAX_MS_CONFIG)
-                : Long.MAX_VALUE;
-    }
-
     /** Returns {@code segment.ms}. */
     public long segmentMs() {
         return number(TopicConfig.SEGMENT_MS_CONFIG);

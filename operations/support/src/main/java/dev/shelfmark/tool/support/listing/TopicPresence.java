@@ -2,6 +2,7 @@ package dev.shelfmark.tool.support.listing;
 
 import dev.shelfmark.audit.Partition;
 import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.OffsetKind;
 import dev.shelfmark.tool.support.kafka.TolerantLeaders;
 import dev.shelfmark.tool.support.kafka.TopicStatus;
 import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
@@ -51,7 +52,9 @@ public final class TopicPresence {
             }
         }
         TolerantLeaders leaders = new TolerantLeaders(brokers);
-        leaders.logStarts(present.keySet()).forEach((id, start) -> logStarts.put(present.get(id), start));
+        leaders.offsets(present.keySet(), OffsetKind.START)
+                .forEach((id, answer) ->
+                        answer.known().ifPresent(start -> logStarts.put(present.get(id), start.offset())));
         whyStartsAreUnknown = leaders.explain(all -> true);
     }
 

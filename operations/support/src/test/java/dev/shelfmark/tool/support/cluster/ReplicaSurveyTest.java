@@ -7,6 +7,7 @@ import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.MemoryReplicas;
 import dev.shelfmark.tool.support.kafka.MemoryReplicas.Log;
 import dev.shelfmark.tool.support.kafka.Replica;
+import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -124,7 +125,14 @@ final class ReplicaSurveyTest {
     }
 
     private ReplicaSurvey survey() {
-        return ReplicaSurvey.ofTieredTopics(brokers);
+        return ReplicaSurvey.of(
+                brokers,
+                brokers.topics().values().stream()
+                        .filter(TopicInfo::tiered)
+                        .map(TopicInfo::name)
+                        .toList(),
+                all -> true,
+                Set.of());
     }
 
     private ReplicaSurvey again() {

@@ -198,7 +198,13 @@ final class UploadProgressTest {
     }
 
     private long lastDue(PartitionLog log, @Nullable FirstWaiting first) {
-        return progress(log).lastDueOffset(NOW, first, timestampMs -> brokers.firstOffsetSince(PARTITION, timestampMs));
+        return progress(log)
+                .lastDueOffset(
+                        NOW,
+                        first,
+                        timestampMs -> brokers.firstRecordSince(PARTITION, timestampMs)
+                                .orFail("look up")
+                                .offset());
     }
 
     private UploadProgress progress(@Nullable PartitionLog log) {

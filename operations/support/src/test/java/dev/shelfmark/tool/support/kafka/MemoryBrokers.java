@@ -11,6 +11,7 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.MetadataTopic.Offsets;
+import dev.shelfmark.tool.support.kafka.Unknown.Cause;
 import java.io.Writer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,10 +43,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.MockConsumer;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
@@ -97,6 +98,9 @@ public final class MemoryBrokers implements Brokers {
 
     /** Runs before each answer about where logs begin and end. */
     public Runnable onLogRanges = () -> {};
+
+    /** Runs before the search for partitions without a leader. */
+    public Runnable onLeaderLookup = () -> {};
 
     public Runnable onLogs = () -> {};
 
@@ -328,18 +332,6 @@ public final class MemoryBrokers implements Brokers {
     }
 
     @Override
-    public Map<TopicIdPartition, Long> localStarts(Predicate<TopicIdPartition> wanted) {
-        if (leaderlessTieredPartitions().stream().anyMatch(wanted)) {
-            throw CommandException.kafka("no answer from the brokers: check the address and TLS", null);
-        }
-        Map<TopicIdPartition, Long> asked = new HashMap<>(localStarts);
-        asked.keySet().removeIf(wanted.negate());
-        requireAnswers(
-                asked.keySet().stream().map(TopicIdPartition::topicPartition).toList(), OffsetKind.LOCAL_START);
-        return asked;
-    }
-
-    @Override
     public Set<TopicIdPartition> tieredPartitions() {
         onTieredOffsets.run();
         return Set.copyOf(localStarts.keySet());
@@ -347,25 +339,13 @@ public final class MemoryBrokers implements Brokers {
 
     @Override
     public Set<TopicIdPartition> leaderlessTieredPartitions() {
+        onLeaderLookup.run();
         return localStarts.keySet().stream()
                 .filter(partition -> leader == null || leaderless.contains(partition.topic()))
                 .collect(Collectors.toSet());
     }
 
-    @Override
-    public Map<TopicPartition, Long> latestTieredOffsets(Set<TopicPartition> partitions) {
-        requireAnswers(partitions, OffsetKind.LATEST_TIERED);
-        Map<TopicPartition, Long> asked = new HashMap<>();
-        partitions.forEach(partition -> asked.put(partition, latestTiered.getOrDefault(partition, -1L)));
-        return asked;
-    }
-
     public Set<Integer> before39 = Set.of();
-
-    @Override
-    public Set<Integer> brokersBefore39(ClusterLayout layout) {
-        return before39;
-    }
 
     @Override
     public Map<TopicIdPartition, PartitionLog> logs(Collection<String> names, Set<TopicPartition> skipped) {
@@ -429,24 +409,32 @@ public final class MemoryBrokers implements Brokers {
         return timesOut;
     }
 
-    private void requireAnswers(Collection<TopicPartition> asked, OffsetKind... kinds) {
-        if (timesOut(asked, kinds)) {
-            throw CommandException.kafka("no answer from a leader", null);
-        }
+    @Override
+    public Map<TopicPartition, Answer<ListOffsetsResultInfo>> offsets(Set<TopicPartition> partitions, OffsetKind kind) {
+        var answers = askLeaders(partitions, kind);
+        Answer.required("list the offsets of", answers);
+        return answers;
     }
 
     @Override
-    public Map<TopicPartition, OffsetAnswer> askLeaders(Set<TopicPartition> partitions, OffsetKind kind) {
-        if (kind == OffsetKind.START) {
+    public Map<TopicPartition, Answer<ListOffsetsResultInfo>> askLeaders(
+            Set<TopicPartition> partitions, OffsetKind kind) {
+        if (kind == OffsetKind.START && !partitions.isEmpty()) {
             onLogRanges.run();
         }
         timesOut(partitions, kind);
         return Maps.toMap(partitions, partition -> answer(partition, kind));
     }
 
-    private OffsetAnswer answer(TopicPartition partition, OffsetKind kind) {
+    /** @param epoch -1 for none */
+    static Answer<ListOffsetsResultInfo> offset(long offset, int epoch) {
+        return Answer.of(
+                new ListOffsetsResultInfo(offset, -1, Optional.of(epoch).filter(known -> known >= 0)));
+    }
+
+    private Answer<ListOffsetsResultInfo> answer(TopicPartition partition, OffsetKind kind) {
         if (leader == null || leaderless.contains(partition.topic())) {
-            return OffsetAnswer.unknown(-1);
+            return Unknown.LEADERLESS.answer();
         }
         int leads = logOf(partition).map(PartitionLog::leader).orElse(leader);
         LogRange range = rangeOf(partition);
@@ -461,9 +449,12 @@ public final class MemoryBrokers implements Brokers {
                         .orElse(0);
             case LATEST_TIERED -> latestTiered.getOrDefault(partition, -1L);
         };
+        if (kind == OffsetKind.LATEST_TIERED && before39.contains(leads)) {
+            return new Unknown(Cause.TOO_OLD, "broker " + leads + " is too old").answer();
+        }
         return unanswered.containsEntry(partition, kind)
-                ? OffsetAnswer.unknown(leads)
-                : new OffsetAnswer(leads, true, offset, range.leaderEpoch());
+                ? kind.silenceOf(leads).answer()
+                : offset(offset, range.leaderEpoch());
     }
 
     private LogRange rangeOf(TopicPartition partition) {
@@ -513,39 +504,47 @@ public final class MemoryBrokers implements Brokers {
         return replicaSizes;
     }
 
-    /** The offset after the last record of each leader epoch that has ended. */
+    /** The offset after the last record of each leader epoch that has ended, in all partitions. The next epoch never ends. */
     public final Map<Integer, Long> epochEnds = new HashMap<>();
 
+    /** How often the leaders were asked for their epochs. */
+    public int epochRequests;
+
     @Override
-    public Map<TopicPartition, Long> earlierEpochEnds(Map<TopicPartition, OffsetAndMetadata> expected) {
-        onEpochEnds.run();
-        requireAnswers(expected.keySet(), OffsetKind.START);
-        if (!expected.keySet().stream()
-                .allMatch(partition ->
-                        topics.values().stream().anyMatch(topic -> topic.name().equals(partition.topic())))) {
-            throw CommandException.kafka("no leader has answered", null);
+    public Map<TopicPartition, Answer<NavigableMap<Integer, Long>>> epochEnds(
+            Map<TopicPartition, Integer> firstEpochs) {
+        if (firstEpochs.isEmpty()) {
+            return Map.of();
         }
-        Map<TopicPartition, Long> earlier = new HashMap<>();
-        expected.forEach((partition, position) -> {
-            long end = epochEnds.getOrDefault(position.leaderEpoch().orElseThrow(), Long.MAX_VALUE);
-            if (end < position.offset()) {
-                earlier.put(partition, end);
+        epochRequests++;
+        onEpochEnds.run();
+        timesOut(firstEpochs.keySet(), OffsetKind.START);
+        return Maps.toMap(firstEpochs.keySet(), partition -> {
+            if (topics.values().stream().noneMatch(topic -> topic.name().equals(partition.topic()))) {
+                return Unknown.DELETED.answer();
             }
+            NavigableMap<Integer, Long> ends = new TreeMap<>(epochEnds);
+            ends.put(
+                    Math.max(rangeOf(partition).leaderEpoch(), ends.isEmpty() ? 0 : ends.lastKey() + 1),
+                    Long.MAX_VALUE);
+            return answer(partition, OffsetKind.START).map(start -> ends);
         });
-        return earlier;
     }
 
     /** The offset of the first record with each timestamp. */
     public final NavigableMap<Long, Long> offsetsByTimestamp = new TreeMap<>();
 
-    /** How often {@link #firstOffsetSince} was called. */
+    /** How often {@link #firstRecordSince} was called. */
     public int offsetLookups;
 
     @Override
-    public long firstOffsetSince(TopicPartition partition, long timestampMs) {
+    public Answer<ListOffsetsResultInfo> firstRecordSince(TopicPartition partition, long timestampMs) {
         offsetLookups++;
         Map.Entry<Long, Long> first = offsetsByTimestamp.ceilingEntry(timestampMs);
-        return first == null ? -1 : first.getValue();
+        Long dated = timestamps.getOrDefault(partition, new TreeSet<>()).ceiling(timestampMs);
+        return answer(partition, OffsetKind.END)
+                .map(answers -> new ListOffsetsResultInfo(
+                        first == null ? -1 : first.getValue(), dated == null ? -1 : dated, Optional.empty()));
     }
 
     /** The records on the leaders' disks, as far as a test cares about their timestamps. */
@@ -561,25 +560,6 @@ public final class MemoryBrokers implements Brokers {
                 return;
             }
         }
-    }
-
-    @Override
-    public long firstTimestampSince(TopicPartition partition, long timestampMs) {
-        Long first = timestamps.getOrDefault(partition, new TreeSet<>()).ceiling(timestampMs);
-        return first == null ? -1 : first;
-    }
-
-    @Override
-    public Map<TopicIdPartition, TieredOffsets> tieredOffsets(Predicate<TopicIdPartition> wanted) {
-        onTieredOffsets.run();
-        return Brokers.super.tieredOffsets(wanted);
-    }
-
-    @Override
-    public Map<TopicPartition, LogRange> logRanges(Set<TopicPartition> partitions) {
-        onLogRanges.run();
-        requireAnswers(partitions, OffsetKind.START, OffsetKind.END);
-        return Maps.toMap(partitions, this::rangeOf);
     }
 
     @Override

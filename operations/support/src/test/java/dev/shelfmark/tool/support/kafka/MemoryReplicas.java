@@ -2,6 +2,7 @@ package dev.shelfmark.tool.support.kafka;
 
 import com.google.common.collect.Maps;
 import dev.shelfmark.retry.Ticker;
+import dev.shelfmark.tool.support.kafka.Unknown.Cause;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -14,6 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.common.TopicPartition;
 
 /** The replicas of {@link MemoryBrokers}. They are whole unless a test says otherwise, and waiting takes no time. */
@@ -118,22 +120,23 @@ public final class MemoryReplicas implements Replicas {
     }
 
     @Override
-    public Map<Replica, Answer> ask(Set<Replica> replicas, OffsetKind kind) {
+    public Map<Replica, Answer<ListOffsetsResultInfo>> ask(Set<Replica> replicas, OffsetKind kind) {
         requests.addAll(replicas.stream().map(Replica::broker).collect(Collectors.toSet()));
-        Map<Replica, Answer> answers = Maps.toMap(replicas, replica -> {
+        Map<Replica, Answer<ListOffsetsResultInfo>> answers = Maps.toMap(replicas, replica -> {
             Log log = logs.getOrDefault(replica, Log.WHOLE);
             if (silent.contains(replica.broker())) {
-                return Answer.unknown("broker " + replica.broker() + " does not answer");
+                return new Unknown(Cause.SILENT, "broker " + replica.broker() + " does not answer").answer();
             }
             if (withoutLog.contains(replica)) {
-                return Answer.unknown("broker " + replica.broker() + Answer.NO_LOG);
+                return new Unknown(Cause.NO_LOG, "broker " + replica.broker() + " has no log of the partition")
+                        .answer();
             }
             if (kind == OffsetKind.LOCAL_START) {
-                return Answer.of(Math.max(log.start(), log.end() - LOCAL_RECORDS), 0);
+                return MemoryBrokers.offset(Math.max(log.start(), log.end() - LOCAL_RECORDS), 0);
             }
             return kind == OffsetKind.END
-                    ? Answer.of(log.end(), 0)
-                    : Answer.of(log.start(), log.hasEpochAtStart() ? 0 : -1);
+                    ? MemoryBrokers.offset(log.end(), 0)
+                    : MemoryBrokers.offset(log.start(), log.hasEpochAtStart() ? 0 : -1);
         });
         onAsked.run();
         return answers;

@@ -19,10 +19,10 @@ final class TolerantLeadersTest {
         Set<TopicPartition> partitions = IntStream.range(0, 20)
                 .mapToObj(number -> new TopicPartition("orders", number))
                 .collect(Collectors.toSet());
-        leaders.logRanges(partitions);
+        leaders.ranges(partitions);
 
         partitions.forEach(partition -> brokers.unanswered.put(partition, missing));
-        partitions.forEach(partition -> leaders.logRanges(Set.of(partition)));
+        partitions.forEach(partition -> leaders.ranges(Set.of(partition)));
 
         assertThat(leaders.unanswered()).isEqualTo(partitions);
         // One for the partition that was asked first, and one for all the others.
