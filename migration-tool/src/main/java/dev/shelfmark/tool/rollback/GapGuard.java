@@ -16,6 +16,7 @@ import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.TopicIdPartition;
 
 /** Stops a rollback while a group stands before a gap, because Kafka's own manager takes no consumer past one. */
@@ -28,9 +29,9 @@ record GapGuard(Migration run, SkipOption option) {
 
     /** Fails if a group has yet to pass a gap in the metadata topic. */
     void requirePassedIn(TopicCopy topic) {
-        // A partition that the operator has accepted may have no leader to ask.
-        Map<TopicIdPartition, TieredOffsets> tiered = run.kafka.tieredOffsets(
-                each -> !run.options.acceptedLate.contains(each.topicPartition().toString()));
+        // The operator has accepted any partition without a leader, or the check of the replicas would have failed.
+        Set<TopicIdPartition> leaderless = run.kafka.leaderlessTieredPartitions();
+        Map<TopicIdPartition, TieredOffsets> tiered = run.kafka.tieredOffsets(each -> !leaderless.contains(each));
         // Catch up after asking, or a new upload would look like a gap.
         topic.catchUp();
         requirePassed(Coverage.gaps(run.kafka, topic.store(), tiered));

@@ -272,7 +272,6 @@ public final class RollbackCommand extends ToolCommand {
         progress().line(state + ": the topic is the source of truth");
         try (TopicCopy topic = topicCopyOpener().copyMetadataTopic(run.kafka, progress())) {
             losses.require(losses.beforeRemoval(topic));
-            // This comes first, because it names a partition without a leader, for which the gaps would only time out.
             requireWholeReplicas(run);
             losses.gaps().requirePassedIn(topic);
         }

@@ -313,6 +313,13 @@ class RollbackCommandTest extends MigratingCluster {
     }
 
     @Test
+    void theSchemaIsToBeUpgradedOnlyAfterAllBrokers() {
+        shell.provider.schemaVersion = 1;
+
+        assertThat(rollback().exits(3).err()).contains("'shelfmark upgrade-schema' once all brokers run this release");
+    }
+
+    @Test
     void aLoginThatMayNotRollBackWritesNothingToTheTopic() {
         long records = shell.brokers.size();
         shell.provider.readOnly = true;

@@ -563,7 +563,7 @@ class RollbackLossesTest extends MigratingCluster {
         Result again = rollback().exits(1);
 
         assertThat(again.nextSteps()).isEmpty();
-        assertThat(again.err()).contains("Give billing auto.offset.reset=none");
+        assertThat(again.err()).contains("before a gap that ends at offset 20", "Give billing auto.offset.reset=none");
         assertThat(lastLine(rollback("--accept-skipping", "billing").exits(0))).contains("remove the plugin");
     }
 

@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 /** Looks for every obstacle that can be detected before a migration or a rollback begins. Changes nothing. */
 public final class Preflight {
 
+    private static final String CHECK_CONFIG =
+            "Check that --config names the right database or table. " + Migration.IF_DATABASE_IS_LOST;
     private static final String STATE = "Run 'shelfmark state' to see the next step";
 
     private final Migration run;
@@ -168,8 +170,8 @@ public final class Preflight {
     }
 
     private static Obstacle unusable(StoreException failure) {
-        String cure = failure instanceof StoreException.SchemaMismatch
-                ? "Check that --config names the right database or table"
+        String cure = failure instanceof StoreException.SchemaMismatch || failure instanceof StoreException.Unavailable
+                ? CHECK_CONFIG
                 : "The command needs the login of the schema's owner (--config), or an administrator's with --create-roles";
         return Obstacle.error(Kind.STORE_UNUSABLE, String.valueOf(failure.getMessage()), cure);
     }
@@ -204,7 +206,9 @@ public final class Preflight {
         return Obstacle.error(
                 Kind.SCHEMA_OUTDATED,
                 "the store's schema is not up to date (pending: " + String.join(", ", schema.pending()) + ")",
-                "Run 'shelfmark upgrade-schema' first");
+                schema.current() == 0
+                        ? CHECK_CONFIG
+                        : "Run 'shelfmark upgrade-schema' once all brokers run this release");
     }
 
     private void checkStore() {
@@ -318,7 +322,7 @@ public final class Preflight {
             return Optional.of(Obstacle.error(
                     Kind.WRONG_STATE,
                     "cluster " + run.clusterId + " is not registered in this catalogue",
-                    "Check --config"));
+                    CHECK_CONFIG));
         }
         if (run.registeredByMistake()) {
             return Optional.of(Obstacle.error(

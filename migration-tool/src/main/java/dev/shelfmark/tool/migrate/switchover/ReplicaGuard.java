@@ -97,7 +97,8 @@ public final class ReplicaGuard {
                             "If a partition cannot be cured (docs/guides/late-replicas.md#every-replica-is-late), name it"
                                     + " in the next run, as in " + MigrationOptions.ACCEPT_LATE + " "
                                     + late.get(0).partition() + ".",
-                            "Before you continue, replace all other late replicas:\nshelfmark replicas --cure"
+                            whileDown(survey)
+                                    + "Before you continue, replace all other late replicas:\nshelfmark replicas --cure"
                                     + run.options.brokers.forShelfmark())));
         }
         List<Replica> unexamined = survey.unexamined().stream()
@@ -115,6 +116,17 @@ public final class ReplicaGuard {
                                 + " good, reassign its replicas, as 'shelfmark replicas --cure' shows.",
                         "Name a partition that has to stay without a leader in " + MigrationOptions.ACCEPT_LATE
                                 + ".")));
+    }
+
+    /** The cure needs all of a partition's brokers, even one that the operator has declared absent. */
+    private String whileDown(ReplicaSurvey survey) {
+        return survey.late().stream()
+                .flatMap(late -> survey.assignment(late.partition()).replicas().stream())
+                .filter(run.options.absent::contains)
+                .findFirst()
+                .map(broker -> "Start broker " + broker
+                        + ", or if it is gone for good, reassign its replicas as this command shows. ")
+                .orElse("");
     }
 
     /** To a login that may not describe it, a deleted topic whose segments were left behind looks hidden too. */

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -125,6 +126,33 @@ class ReplicaGuardTest extends MigratingCluster {
 
         assertThat(rollback().exits(1).err()).contains("broker 2 does not answer", "--absent");
         assertThat(rollback("--absent", "2").exits(0).err()).contains(REMOVE);
+    }
+
+    @Test
+    void besideABrokerThatIsGoneTheAdviceLeadsToItsReassignment() {
+        migrate("--import-only").exits(0);
+        shell.brokers.replicas().assign(late, 1, 2, 3);
+        brokers.modes.remove(3);
+        shell.brokers.replicas().reassigner().stop(3);
+
+        String error = rollback("--absent", "3").exits(1).err();
+        String cure = error.substring(error.lastIndexOf("replicas --cure")).strip();
+
+        assertThat(error).contains("Start broker 3", "reassign");
+        assertThat(shell.run(cure.split(" ")).err()).contains("kafka-reassign-partitions.sh");
+        shell.brokers.replicas().assign(late, 1, 2);
+        shell.run((cure + " --yes").split(" ")).exits(0);
+        assertThat(rollback("--absent", "3").exits(0).err()).contains(REMOVE);
+    }
+
+    @Test
+    void aPartitionWhoseOnlyBrokerIsAbsentDoesNotHoldUpTheRemoval() {
+        migrate("--import-only").exits(0);
+        shell.brokers.replicas().makeWhole(late, 2);
+        shell.localStart(UUID.randomUUID(), "single", 0, 10);
+        shell.brokers.leaderless.add("single");
+
+        assertThat(rollback("--absent", "3").exits(0).err()).contains(REMOVE);
     }
 
     @Test

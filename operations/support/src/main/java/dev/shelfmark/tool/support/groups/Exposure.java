@@ -97,9 +97,17 @@ record Exposure(Group group, TopicPartition partition, long offset, long resumes
                     ? ", is running in the gap"
                     : ", has no members, and can be moved to offset " + resumesAt;
         }
-        text += next().map(range -> (range.isReadable() ? ", and must read up to" : ", and would reach a gap at")
-                        + " offset " + range.start())
-                .orElse("");
+        text += next().map(Exposure::describeNext).orElse("");
         return couldSkip() ? text : text + ". As a share group, it waits at a gap instead of skipping";
+    }
+
+    private static String describeNext(LostRange range) {
+        if (!range.isReadable()) {
+            return ", and would reach a gap at offset " + range.start();
+        }
+        return (range.remedy() == Remedy.READ_ON
+                        ? ", and must read up to offset "
+                        : ", before a gap that ends at offset ")
+                + range.end();
     }
 }
