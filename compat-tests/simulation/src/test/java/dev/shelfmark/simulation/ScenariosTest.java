@@ -26,6 +26,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.ReplicaNotAvailableException;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -777,5 +778,34 @@ class ScenariosTest {
         run(30);
         cluster.elect(ledBy(1), 1);
         assertAllTiering();
+    }
+
+    @Test
+    @DisplayName("A broker that was cut off passes no gap before its next poll, which may show a repair's lock")
+    void aGapAfterAnOutage() throws RemoteStorageException {
+        Partition partition = ledBy(1);
+        cluster.isProducing = false;
+        run(30);
+        long offset = partition.replica(1).localStart() - 20;
+        partition.loseObjectsWith(offset, partition.replica(1));
+        operator.repair(partition);
+        BrokerProcess leader = cluster.process(1);
+        leader.store.isCutOff = true;
+        run(31);
+        leader.store.isCutOff = false;
+        int epoch = partition.replica(1).epochAt(offset);
+
+        // A thread that may wait tries the store at once, and so ends the reader's pause after the failures.
+        KafkaThread.COPY.enter();
+        assertThat(leader.plugin.remoteLogSegmentMetadata(partition.id, epoch, offset))
+                .isEmpty();
+        KafkaThread.READER.enter();
+        assertThatThrownBy(() -> leader.plugin.remoteLogSegmentMetadata(partition.id, epoch, offset))
+                .hasMessageContaining("has not polled");
+
+        run(10);
+        KafkaThread.READER.enter();
+        assertThat(leader.plugin.remoteLogSegmentMetadata(partition.id, epoch, offset))
+                .isPresent();
     }
 }

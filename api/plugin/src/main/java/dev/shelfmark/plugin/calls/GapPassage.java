@@ -18,6 +18,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,13 +38,21 @@ public final class GapPassage {
 
     private final SegmentCatalogue catalogue;
     private final Failover failover;
+    private final BooleanSupplier isPollOverdue;
     private final LocalLogs logs;
     private final Runnable onPassed;
     private final LogThrottle warnings = new LogThrottle(Duration.ofMinutes(10));
 
-    public GapPassage(SegmentCatalogue catalogue, Failover failover, LocalLogs logs, Runnable onPassed) {
+    /** @param isPollOverdue whether this broker may have missed a repair's lock for as long as the repair waits */
+    public GapPassage(
+            SegmentCatalogue catalogue,
+            Failover failover,
+            BooleanSupplier isPollOverdue,
+            LocalLogs logs,
+            Runnable onPassed) {
         this.catalogue = catalogue;
         this.failover = failover;
+        this.isPollOverdue = isPollOverdue;
         this.logs = logs;
         this.onPassed = onPassed;
     }
@@ -70,6 +79,10 @@ public final class GapPassage {
         PartitionIndex index = catalogue.confirmedIndex(key);
         if (failover.mayLackRows(key)) {
             throw doubt(key, "it is quarantined, or has not been compared with this broker's log yet", null);
+        }
+        // A repair recounts the summary before it restores the rows, so only its lock shows that they are missing.
+        if (isPollOverdue.getAsBoolean()) {
+            throw doubt(key, "this broker has not polled the database lately", null);
         }
         if (isExpiring(index, log, asked)) {
             return Optional.empty();

@@ -51,6 +51,11 @@ public final class ClusterLease {
         return Optional.empty();
     }
 
+    /** Returns how long ago the last poll began. A poll that cannot reach the database does not count. */
+    public Duration age(long nowNanos) {
+        return Duration.ofNanos(nowNanos - snapshot.seenAtNanos());
+    }
+
     private String describe(ClusterSnapshot seen) {
         ClusterState state = seen.state();
         if (state == null) {

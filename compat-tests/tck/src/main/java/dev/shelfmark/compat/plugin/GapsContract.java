@@ -212,6 +212,20 @@ public abstract class GapsContract extends PluginContract {
     }
 
     @Test
+    @DisplayName("Nor is one passed while the broker does not know yet whether the catalogue lacks such uploads")
+    void anUncomparedLog() throws Exception {
+        upload(0, 99);
+        upload(200, 299);
+        writeLog(400, "nonsense");
+        CatalogueRemoteLogMetadataManager broker = replica(false);
+        assertRefused(broker, 0, 100, "unknown format");
+
+        writeLog(400, "0 0");
+
+        assertRefused(broker, 0, 100, "has not been compared");
+    }
+
+    @Test
     @DisplayName("A gap that another writer has just filled is not passed, however fresh the cache counts as")
     void aFilledGap() throws Exception {
         upload(0, 99);
