@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.catalogue.ReadCircuitBreaker.ReadPolicy;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
-import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.SegmentRecord;
@@ -115,7 +114,7 @@ class BoundedWaitTest {
         List<MetadataEvent> uploads =
                 IntStream.rangeClosed(2, 30).mapToObj(i -> add(i, i, i)).toList();
         broker.writer().write(PARTITION, TOPIC, uploads, Deadline.in(HOUR));
-        store.beforeNextSegment = () -> Backoff.sleep(idleTimeout.dividedBy(25));
+        store.beforeNextSegment = () -> Ticker.SYSTEM.sleep(idleTimeout.dividedBy(25));
 
         assertThat(broker.list(PARTITION, SegmentRecord::segmentId))
                 .toIterable()

@@ -4,8 +4,8 @@ import dev.shelfmark.catalogue.rules.PartitionUpdate;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.Concurrently;
 import dev.shelfmark.kafka.KafkaMapping;
-import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.LoadClaim;
@@ -184,7 +184,7 @@ final class Fleet {
         Deadline limit = Deadline.in(LIMIT);
         do {
             load.sample();
-            if (limit.passed() || !Backoff.sleep(Duration.ofSeconds(1))) {
+            if (limit.passed() || !Ticker.SYSTEM.sleep(Duration.ofSeconds(1))) {
                 throw new IllegalStateException("the fleet was interrupted, or did not get there within " + LIMIT);
             }
             calls.requireNoFatalFailure();

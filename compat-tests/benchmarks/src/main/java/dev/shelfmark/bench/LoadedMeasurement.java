@@ -3,7 +3,7 @@ package dev.shelfmark.bench;
 import dev.shelfmark.CatalogueRemoteLogMetadataManager;
 import dev.shelfmark.compat.broker.ShelfmarkCommand;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
-import dev.shelfmark.retry.Backoff;
+import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.tool.support.console.Formats;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -131,7 +131,7 @@ final class LoadedMeasurement {
             long begin = System.nanoTime();
             lookUp(followed.get(random.nextInt(followed.size())));
             nanos.add(System.nanoTime() - begin);
-        } while (Backoff.sleep(BETWEEN_LOOKUPS) && goesOn.test(nanos.size()));
+        } while (Ticker.SYSTEM.sleep(BETWEEN_LOOKUPS) && goesOn.test(nanos.size()));
         nanos.sort(null);
         results.shelfmark(row + ", p50, ms", nanos.get(nanos.size() / 2) / 1e6);
         results.shelfmark(row + ", p99, ms", nanos.get((int) (nanos.size() * 0.99)) / 1e6);
@@ -168,7 +168,7 @@ final class LoadedMeasurement {
                 return call.make();
             } catch (RetriableException e) {
                 failures++;
-                if (attempt == MOST_FAILURES_IN_A_ROW || !Backoff.sleep(Duration.ofMillis(100))) {
+                if (attempt == MOST_FAILURES_IN_A_ROW || !Ticker.SYSTEM.sleep(Duration.ofMillis(100))) {
                     throw e;
                 }
             }

@@ -11,7 +11,7 @@ import dev.shelfmark.compat.broker.TieredTopic;
 import dev.shelfmark.compat.broker.TopicSpec;
 import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
 import dev.shelfmark.compat.harness.Concurrently;
-import dev.shelfmark.retry.Backoff;
+import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.TextualId;
@@ -304,7 +304,7 @@ final class SoakRun implements AutoCloseable {
     }
 
     static void pause(Duration duration) {
-        if (!Backoff.sleep(duration)) {
+        if (!Ticker.SYSTEM.sleep(duration)) {
             throw new IllegalStateException("interrupted");
         }
     }

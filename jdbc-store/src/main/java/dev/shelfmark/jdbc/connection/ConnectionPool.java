@@ -6,6 +6,7 @@ import com.zaxxer.hikari.SQLExceptionOverride;
 import dev.shelfmark.errors.LogThrottle;
 import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.threads.DaemonThreads;
@@ -149,7 +150,7 @@ final class ConnectionPool implements AutoCloseable {
             }
             boolean late = deadline.nanosLeft() - pause.toNanos()
                     < attemptTimeout(wait).toNanos();
-            if (failure.isPermanent() || late || !Backoff.sleep(pause)) {
+            if (failure.isPermanent() || late || !Ticker.SYSTEM.sleep(pause)) {
                 throw failure;
             }
         }

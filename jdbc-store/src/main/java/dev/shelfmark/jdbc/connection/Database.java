@@ -2,6 +2,7 @@ package dev.shelfmark.jdbc.connection;
 
 import dev.shelfmark.errors.Causes;
 import dev.shelfmark.retry.Backoff;
+import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
 import java.sql.SQLException;
@@ -147,7 +148,7 @@ public final class Database implements AutoCloseable {
                 if (!request.changes()
                         || !SqlErrors.isRetriable(e)
                         || attempt >= ATTEMPTS
-                        || !Backoff.sleep(BACKOFF.pause(attempt))) {
+                        || !Ticker.SYSTEM.sleep(BACKOFF.pause(attempt))) {
                     StoreException failure = translate(request, e);
                     if (failure instanceof StoreException.OutcomeUnknown) {
                         uncertain.incrementAndGet();

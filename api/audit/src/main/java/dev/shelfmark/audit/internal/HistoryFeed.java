@@ -8,7 +8,7 @@ import dev.shelfmark.audit.HistoryGapException;
 import dev.shelfmark.audit.Partition;
 import dev.shelfmark.audit.internal.PartitionFeed.Gap;
 import dev.shelfmark.audit.internal.PartitionFeed.Step;
-import dev.shelfmark.retry.Backoff;
+import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.ListedPartition;
@@ -128,7 +128,7 @@ final class HistoryFeed {
             }
         }
         if (!suspects.isEmpty()) {
-            if (!Backoff.sleep(UNTIL_SECOND_LOOK)) {
+            if (!Ticker.SYSTEM.sleep(UNTIL_SECOND_LOOK)) {
                 throw new AuditException(AuditException.Kind.UNAVAILABLE, "the thread is interrupted", null);
             }
             suspects.forEach(partition -> steps.put(partition, read(partition, CHANGES_OF_A_POLL)));

@@ -1,7 +1,7 @@
 package dev.shelfmark.soak.differential;
 
 import dev.shelfmark.compat.broker.Kafka;
-import dev.shelfmark.retry.Backoff;
+import dev.shelfmark.retry.Ticker;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
@@ -55,7 +55,7 @@ final class Patience {
     }
 
     static void sleep(Duration length) {
-        if (!Backoff.sleep(length)) {
+        if (!Ticker.SYSTEM.sleep(length)) {
             throw new IllegalStateException("interrupted");
         }
     }

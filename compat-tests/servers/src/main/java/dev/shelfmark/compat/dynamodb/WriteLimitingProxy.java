@@ -3,7 +3,7 @@ package dev.shelfmark.compat.dynamodb;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.shelfmark.compat.harness.WriteFault;
-import dev.shelfmark.retry.Backoff;
+import dev.shelfmark.retry.Ticker;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -130,7 +130,7 @@ public final class WriteLimitingProxy implements AutoCloseable {
 
     private void reject(HttpExchange exchange, WriteFault reason) throws IOException {
         mostRejecting.accumulateAndGet(rejecting.incrementAndGet(), Math::max);
-        boolean unused = Backoff.sleep(REJECTION_TIME);
+        boolean unused = Ticker.SYSTEM.sleep(REJECTION_TIME);
         rejecting.decrementAndGet();
         respond(exchange, 400, error(reason));
     }

@@ -2,6 +2,7 @@ package dev.shelfmark.tool.repair;
 
 import com.google.common.collect.Maps;
 import dev.shelfmark.retry.Backoff;
+import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.Generations;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.StoreException;
@@ -79,7 +80,7 @@ record PartitionLocker(StoreAdministration administration, Brokers brokers, Brok
                 }
                 return next.revision();
             } catch (StoreException.OutcomeUnknown | StoreException.Unavailable e) {
-                if (attempt == ATTEMPTS || !Backoff.sleep(PAUSES.pause(attempt))) {
+                if (attempt == ATTEMPTS || !Ticker.SYSTEM.sleep(PAUSES.pause(attempt))) {
                     throw e;
                 }
             }

@@ -11,6 +11,7 @@ import dev.shelfmark.catalogue.rules.PartitionUpdate;
 import dev.shelfmark.catalogue.rules.WriteOutcome;
 import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionCommit;
@@ -294,7 +295,7 @@ final class RepairExecutor {
                 attempt.run();
                 return;
             } catch (StoreException.OutcomeUnknown | StoreException.Unavailable e) {
-                if (deadline.passed() || !Backoff.sleep(PAUSES.pause(attempts))) {
+                if (deadline.passed() || !Ticker.SYSTEM.sleep(PAUSES.pause(attempts))) {
                     throw e;
                 }
             }

@@ -15,7 +15,7 @@ import dev.shelfmark.compat.broker.TopicSpec;
 import dev.shelfmark.compat.broker.TwoBrokers;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
-import dev.shelfmark.retry.Backoff;
+import dev.shelfmark.retry.Ticker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,7 +90,7 @@ final class WithoutDatabaseBrokerTest {
                         () -> {
                             while (writing.get()) {
                                 ledger.write(100);
-                                Backoff.sleep(Duration.ofMillis(200));
+                                Ticker.SYSTEM.sleep(Duration.ofMillis(200));
                             }
                         },
                         task -> new Thread(task).start());

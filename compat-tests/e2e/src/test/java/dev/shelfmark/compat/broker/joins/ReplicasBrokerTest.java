@@ -20,7 +20,7 @@ import dev.shelfmark.compat.broker.assumptions.KafkaVersionsBrokerTest;
 import dev.shelfmark.compat.broker.monitor.Accidents;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
 import dev.shelfmark.compat.remote.StoragePoint;
-import dev.shelfmark.retry.Backoff;
+import dev.shelfmark.retry.Ticker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -270,7 +270,7 @@ final class ReplicasBrokerTest {
     }
 
     private void produceWhile(AtomicBoolean isLoaded) {
-        while (isLoaded.get() && Backoff.sleep(Duration.ofMillis(500))) {
+        while (isLoaded.get() && Ticker.SYSTEM.sleep(Duration.ofMillis(500))) {
             ledgers.values().forEach(ledger -> ledger.write(3));
         }
     }

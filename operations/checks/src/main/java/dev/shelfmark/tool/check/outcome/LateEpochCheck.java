@@ -2,7 +2,7 @@ package dev.shelfmark.tool.check.outcome;
 
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 
-import dev.shelfmark.retry.Backoff;
+import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
@@ -87,7 +87,7 @@ public final class LateEpochCheck {
     public List<Finding> finish() {
         askAgain();
         if (isSingleRun && !suspects.isEmpty()) {
-            Backoff.sleep(LogStartCheck.PAUSE);
+            Ticker.SYSTEM.sleep(LogStartCheck.PAUSE);
             askAgain();
         }
         return suspects.values().stream().map(LateEpochCheck::finding).toList();

@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.check.outcome;
 
-import dev.shelfmark.retry.Backoff;
+import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.snapshot.Sources;
@@ -68,7 +68,7 @@ public final class ReadCheck {
         List<Candidate> open = chosen();
         for (int attempt = 1; attempt <= ATTEMPTS && !open.isEmpty(); attempt++) {
             if (attempt > 1) {
-                Backoff.sleep(BETWEEN_ATTEMPTS);
+                Ticker.SYSTEM.sleep(BETWEEN_ATTEMPTS);
             }
             List<Candidate> failed = new ArrayList<>();
             for (Candidate candidate : open) {

@@ -3,6 +3,7 @@ package dev.shelfmark.tool.check.run;
 import com.google.common.collect.Sets;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.retry.Backoff;
+import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.tool.check.finding.CheckSummary;
@@ -258,7 +259,7 @@ public final class CheckRun {
                 return new Evaluation(latest.snapshot(), confirmed);
             }
             if (reads > 1) {
-                Backoff.sleep(PAUSES.pause(reads));
+                Ticker.SYSTEM.sleep(PAUSES.pause(reads));
             }
             versionBefore = latest.version();
             latest = evaluate(first.withRows(reader.readAgain(latest.snapshot())));

@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.storage.reader;
 
 import dev.shelfmark.retry.Backoff;
+import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.time.Duration;
 import java.util.Objects;
@@ -36,7 +37,7 @@ final class Attempts {
                             MOST + " attempts failed, the last with: " + fault.getMessage(),
                             fault);
                 }
-                if (fault.kind() == SegmentFault.Kind.NOT_READ && !Backoff.sleep(PAUSES.pause(attempt))) {
+                if (fault.kind() == SegmentFault.Kind.NOT_READ && !Ticker.SYSTEM.sleep(PAUSES.pause(attempt))) {
                     throw CommandException.refused("stopped before the end");
                 }
                 previous = fault;

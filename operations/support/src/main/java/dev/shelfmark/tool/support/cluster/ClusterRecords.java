@@ -2,8 +2,8 @@ package dev.shelfmark.tool.support.cluster;
 
 import dev.shelfmark.audit.status.NextSteps;
 import dev.shelfmark.audit.status.StateMeaning;
-import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.LoadClaim;
@@ -147,7 +147,7 @@ public final class ClusterRecords {
                     throw CommandException.store(what + e.getMessage() + "; check 'shelfmark state'", e);
                 }
             }
-            if (!Backoff.sleep(PAUSE)) {
+            if (!Ticker.SYSTEM.sleep(PAUSE)) {
                 throw CommandException.refused("interrupted");
             }
         }
@@ -169,7 +169,7 @@ public final class ClusterRecords {
         }
         LoadClaim claim = first;
         while (claim instanceof LoadClaim.Held held) {
-            if (!held.equals(first) || deadline.passed() || !Backoff.sleep(PAUSE)) {
+            if (!held.equals(first) || deadline.passed() || !Ticker.SYSTEM.sleep(PAUSE)) {
                 throw CommandException.refused(
                         "another import or repair of cluster " + clusterId + " is running, started by " + held.holder()
                                 + ". Let it finish, or stop it and run this again");

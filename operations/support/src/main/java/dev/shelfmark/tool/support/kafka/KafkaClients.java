@@ -5,6 +5,7 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -349,7 +350,7 @@ public final class KafkaClients implements AutoCloseable {
             if (quiet.passed()) {
                 noticeWaiting();
             }
-            if (limit.passed() || !Backoff.sleep(limit.left(LEADER_LOOKUPS.limit(attempt)))) {
+            if (limit.passed() || !Ticker.SYSTEM.sleep(limit.left(LEADER_LOOKUPS.limit(attempt)))) {
                 String names =
                         Formats.some(Maps.filterValues(leaders, id -> id < 0).keySet(), NAMED_PARTITIONS);
                 throw new Unknown(Cause.NO_LEADER, "there is no leader for " + names).failure(action);

@@ -2,7 +2,7 @@ package dev.shelfmark.tool.support.kafka;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
-import dev.shelfmark.retry.Backoff;
+import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.time.Duration;
@@ -211,7 +211,7 @@ public record KafkaGroups(KafkaClients kafka) implements Groups {
     }
 
     private static void sleep(Duration time) {
-        if (!Backoff.sleep(time)) {
+        if (!Ticker.SYSTEM.sleep(time)) {
             throw CommandException.refused("stopped before the end");
         }
     }

@@ -4,6 +4,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.retry.Ticker;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -130,7 +131,7 @@ final class KafkaReassigner implements Reassigner {
                 if (!consumer.poll(POLL).isEmpty() || consumer.position(partition) > offset) {
                     return Reading.SERVED;
                 }
-                if (!Backoff.sleep(POLLS.limit(attempt))) {
+                if (!Ticker.SYSTEM.sleep(POLLS.limit(attempt))) {
                     break;
                 }
             }
