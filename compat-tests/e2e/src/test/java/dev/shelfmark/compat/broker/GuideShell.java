@@ -20,6 +20,7 @@ public record GuideShell(TestCluster cluster, KafkaDistribution kafka, Path dire
     /** The classes in {@code org.apache.kafka.tools} that Kafka's scripts start. */
     private static final Map<String, String> SCRIPTS = Map.of(
             "kafka-topics.sh", "TopicCommand",
+            "kafka-configs.sh", "ConfigCommand",
             "kafka-get-offsets.sh", "GetOffsetShell",
             "kafka-reassign-partitions.sh", "reassign.ReassignPartitionsCommand",
             "kafka-leader-election.sh", "LeaderElectionCommand",
