@@ -12,6 +12,7 @@ import dev.shelfmark.tool.support.cluster.ReplicaState.Kind;
 import dev.shelfmark.tool.support.cluster.ReplicaSurvey;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.OffsetKind;
 import dev.shelfmark.tool.support.kafka.Reassigner;
 import dev.shelfmark.tool.support.kafka.Replica;
@@ -26,7 +27,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /** Replaces late replicas. In each pass it looks at all unfinished partitions, and takes the next step of each. */
@@ -54,15 +54,15 @@ final class Cure {
     private final Set<TopicPartition> withdrawn = new HashSet<>();
     private final List<Setback> setbacks = new ArrayList<>();
 
-    Cure(Replicas replicas, Partitions partitions, ToolContext context, ProgressDisplay display) {
-        this.replicas = replicas;
+    Cure(Brokers brokers, Partitions partitions, ToolContext context, ProgressDisplay display) {
+        this.replicas = brokers.replicas();
         this.reassigner = replicas.reassigner();
         this.ticker = replicas.ticker();
         this.partitions = partitions;
         this.context = context;
         this.progress = new CureProgress(replicas, display);
         this.newReplicas = new NewReplicas(ticker);
-        this.proofs = new LeaderProofs(reassigner, partitions);
+        this.proofs = new LeaderProofs(brokers);
     }
 
     /** Cures what it can, and reports and returns why it has left the other partitions. */
@@ -77,8 +77,8 @@ final class Cure {
             boolean areBlocked = unchanged.compareTo(ReplicaSurvey.JOIN_TIME) >= 0
                     && seen.stream().allMatch(this::isBlocked);
             if (areBlocked || unchanged.compareTo(STANDSTILL) >= 0) {
-                seen.forEach(partition ->
-                        stop(isBlocked(partition) ? Setback.of(partition) : Setback.standstill(partition)));
+                seen.forEach(partition -> stop(
+                        partition.need().isLeftToOperator() ? Setback.of(partition) : Setback.standstill(partition)));
             } else {
                 pass(seen);
             }
@@ -88,7 +88,8 @@ final class Cure {
         }
         forgetUndoneAttempts();
         report.accept(setbacks);
-        proofs.settleMovedStarts();
+        // Nothing brings a start back, so once the operator has been told, the next run goes on from the new one.
+        setbacks.stream().map(Setback::partition).filter(proofs::isStartGone).forEach(this::forgetStart);
         return setbacks;
     }
 
@@ -138,7 +139,7 @@ final class Cure {
                 steps.put(partition.need(), partition);
             }
         }
-        steps.get(CureStep.ADDING_BACK).retainAll(withoutOldLogs(steps.get(CureStep.ADDING_BACK)));
+        removeThoseWithOldLogs(steps.get(CureStep.ADDING_BACK));
         for (CureStep need : steps.keySet()) {
             if (need == CureStep.NOTHING) {
                 finish(steps.get(need));
@@ -150,19 +151,16 @@ final class Cure {
     }
 
     /** A broker that learns of a removal and of the return at once would keep its late log. */
-    private Set<PartitionReplicas> withoutOldLogs(List<PartitionReplicas> returning) {
-        Set<Replica> removed = returning.stream()
-                .flatMap(partition -> partition.removed().stream().map(broker -> new Replica(partition.name(), broker)))
-                .collect(Collectors.toSet());
-        Set<TopicPartition> kept = Maps.filterValues(
-                        replicas.ask(removed, OffsetKind.START), answer -> !answer.is(Cause.NO_LOG))
-                .keySet()
-                .stream()
-                .map(Replica::partition)
-                .collect(Collectors.toSet());
-        return returning.stream()
-                .filter(partition -> !kept.contains(partition.name()))
-                .collect(Collectors.toSet());
+    private void removeThoseWithOldLogs(List<PartitionReplicas> returning) {
+        Map<Replica, PartitionReplicas> next = Maps.uniqueIndex(
+                returning,
+                partition ->
+                        new Replica(partition.name(), partition.nextToReturn().orElseThrow()));
+        replicas.ask(next.keySet(), OffsetKind.START).forEach((replica, answer) -> {
+            if (!answer.is(Cause.NO_LOG)) {
+                returning.remove(next.get(replica));
+            }
+        });
     }
 
     private void take(CureStep step, List<PartitionReplicas> all) {
@@ -210,7 +208,7 @@ final class Cure {
         }
         if (partition.hasNoWholeReplica() && partition.saved().unservedStart() == partition.start()) {
             // The operator is about to move the start on our advice.
-            partitions.save(Map.of(partition.name(), partition.saved().withUnservedStart(-1)));
+            forgetStart(partition);
         }
         withdrawn.add(partition.name());
         stop(Setback.failedJoin(partition, failed.get(0)));
@@ -228,9 +226,15 @@ final class Cure {
         for (PartitionReplicas partition : unproven) {
             if (!enough.passed()) {
                 context.requireRunning();
-                proofs.attempt(partition).ifPresent(this::stop);
+                proofs.attempt(partition, this::forgetStart).ifPresent(this::stop);
                 progress.advanced();
             }
+        }
+    }
+
+    private void forgetStart(PartitionReplicas partition) {
+        if (partition.saved().unservedStart() >= 0) {
+            partitions.save(Map.of(partition.name(), partition.saved().withUnservedStart(-1)));
         }
     }
 

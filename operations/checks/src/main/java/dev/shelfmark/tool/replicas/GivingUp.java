@@ -1,10 +1,9 @@
 package dev.shelfmark.tool.replicas;
 
 import dev.shelfmark.tool.support.console.Shell;
+import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.OffsetKind;
-import dev.shelfmark.tool.support.kafka.Reassigner.Reading;
 import dev.shelfmark.tool.support.kafka.Replica;
-import dev.shelfmark.tool.support.kafka.Replicas;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -15,7 +14,7 @@ import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
  * The steps that save and give up the first records of a partition without a whole replica. The operator takes them,
  * because the last one cannot be undone.
  */
-record GivingUp(Replicas replicas, ToolCommands commands) {
+record GivingUp(Brokers kafka, ToolCommands commands) {
 
     List<String> steps(PartitionReplicas partition) {
         OptionalLong firstServed = firstServed(partition);
@@ -58,8 +57,9 @@ record GivingUp(Replicas replicas, ToolCommands commands) {
      */
     private OptionalLong firstServed(PartitionReplicas partition) {
         Replica leader = new Replica(partition.name(), partition.leader());
-        long served = Objects.requireNonNull(
-                        replicas.ask(Set.of(leader), OffsetKind.LOCAL_START).get(leader))
+        long served = Objects.requireNonNull(kafka.replicas()
+                        .ask(Set.of(leader), OffsetKind.LOCAL_START)
+                        .get(leader))
                 .map(ListOffsetsResultInfo::offset)
                 .orElse(-1L);
         if (served < partition.start()) {
@@ -68,13 +68,13 @@ record GivingUp(Replicas replicas, ToolCommands commands) {
         long refused = partition.start() - 1;
         // The epochs often begin with the disk, so the first attempt is just before it.
         for (long offset = served - 1; offset > refused; offset = refused + (served - refused) / 2) {
-            Reading reading = replicas.reassigner().read(partition.name(), offset);
-            if (reading == Reading.FAILED) {
-                return OptionalLong.empty();
-            } else if (reading == Reading.SERVED) {
-                served = offset;
-            } else {
-                refused = offset;
+            switch (kafka.fetch(partition.id(), offset).result()) {
+                // A leader passes a gap only if it has an epoch there.
+                case SERVED, PASSED -> served = offset;
+                case OUT_OF_RANGE -> refused = offset;
+                default -> {
+                    return OptionalLong.empty();
+                }
             }
         }
         return OptionalLong.of(served);

@@ -2,32 +2,37 @@ package dev.shelfmark.tool.replicas;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
-import dev.shelfmark.tool.support.kafka.Reassigner;
-import dev.shelfmark.tool.support.kafka.Reassigner.Reading;
+import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.FetchProbe;
+import dev.shelfmark.tool.support.kafka.FetchProbe.Result;
 import dev.shelfmark.tool.support.kafka.Replica;
-import java.util.ArrayList;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import org.apache.kafka.common.TopicPartition;
 
 /** Lets a whole leader prove itself by serving the partition's first record, before any other replica is removed. */
 final class LeaderProofs {
 
-    /** An expiry can overtake a read, and a broker that lacks the bucket would let each of its partitions time out. */
-    private static final int MOST_FAILURES = 3;
+    /** A new leader needs a moment before it reads from the bucket, and an expiry can overtake a read. */
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    private final Reassigner reassigner;
-    private final Partitions partitions;
+    /** A broker that waits for the bucket would let each of its partitions time out. */
+    private static final int MOST_TIMEOUTS = 3;
+
+    private final Brokers brokers;
     private final Set<Replica> proven = new HashSet<>();
-    private final List<PartitionReplicas> moved = new ArrayList<>();
-    private final Multiset<Replica> refusals = HashMultiset.create();
+    private final Set<TopicPartition> moved = new HashSet<>();
+    private final Map<Replica, Deadline> failing = new HashMap<>();
     private final Multiset<Integer> timeouts = HashMultiset.create();
 
-    LeaderProofs(Reassigner reassigner, Partitions partitions) {
-        this.reassigner = reassigner;
-        this.partitions = partitions;
+    LeaderProofs(Brokers brokers) {
+        this.brokers = brokers;
     }
 
     boolean isDue(PartitionReplicas partition) {
@@ -39,39 +44,37 @@ final class LeaderProofs {
     }
 
     /** Returns why the cure of the partition must stop; empty if the leader has passed, or gets another attempt. */
-    Optional<Setback> attempt(PartitionReplicas partition) {
+    Optional<Setback> attempt(PartitionReplicas partition, Consumer<PartitionReplicas> served) {
         long noted = partition.saved().unservedStart();
         if (noted >= 0 && partition.start() > noted) {
-            moved.add(partition);
+            moved.add(partition.name());
             return Optional.of(Setback.movedStart(partition));
         }
         long offset = noted >= 0 ? noted : partition.start();
-        Reading reading = timeouts.count(partition.leader()) < MOST_FAILURES
-                ? reassigner.read(partition.name(), offset)
-                : Reading.FAILED;
-        if (reading == Reading.SERVED) {
+        if (timeouts.count(partition.leader()) >= MOST_TIMEOUTS) {
+            return Optional.of(Setback.notServed(partition, offset, "its reads of other partitions have timed out"));
+        }
+        FetchProbe answer = brokers.fetch(partition.id(), offset);
+        if (answer.result() == Result.SERVED) {
             proven.add(leaderOf(partition));
             timeouts.setCount(partition.leader(), 0);
-            settle(partition);
+            served.accept(partition);
             return Optional.empty();
         }
-        if (reading == Reading.FAILED) {
-            timeouts.add(partition.leader());
-        } else if (refusals.add(leaderOf(partition), 1) + 1 < MOST_FAILURES) {
+        Deadline patience = Deadline.in(PATIENCE, brokers.replicas().ticker());
+        if (!failing.computeIfAbsent(leaderOf(partition), first -> patience).passed()) {
             return Optional.empty();
         }
-        return Optional.of(Setback.notServed(partition, offset));
+        timeouts.add(partition.leader(), answer.result() == Result.UNKNOWN ? 1 : 0);
+        return Optional.of(
+                answer.result() == Result.PASSED
+                        ? Setback.passed(partition, offset, answer.firstOffset())
+                        : Setback.notServed(partition, offset, answer.detail()));
     }
 
-    /** Nothing brings a start back, so once the operator has been told, the next run goes on from the new one. */
-    void settleMovedStarts() {
-        moved.forEach(this::settle);
-    }
-
-    private void settle(PartitionReplicas partition) {
-        if (partition.saved().unservedStart() >= 0) {
-            partitions.save(Map.of(partition.name(), partition.saved().withUnservedStart(-1)));
-        }
+    /** Whether an attempt has found that the log no longer has the start from before the election. */
+    boolean isStartGone(PartitionReplicas partition) {
+        return moved.contains(partition.name());
     }
 
     private static Replica leaderOf(PartitionReplicas partition) {

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -33,6 +34,10 @@ record PartitionReplicas(
 
     Assignment assignment() {
         return survey.assignment(name);
+    }
+
+    TopicIdPartition id() {
+        return new TopicIdPartition(assignment().topicId(), name);
     }
 
     List<Integer> replicas() {
@@ -218,7 +223,7 @@ record PartitionReplicas(
     }
 
     /** One at a time, because the cancellation of a stalled join removes all replicas that are being added. */
-    private Optional<Integer> nextToReturn() {
+    Optional<Integer> nextToReturn() {
         return removed().stream()
                 .filter(broker -> !isDown(broker) && !isEligible(broker))
                 .findFirst();

@@ -147,7 +147,7 @@ public final class ReplicasCommand implements Callable<Integer> {
                     "nothing was changed. Pause tools that reassign partitions, and add --yes to follow the plan");
             return false;
         }
-        return cure(new Cure(kafka.replicas(), partitions, context, progress), affected, kafka, progress);
+        return cure(new Cure(kafka, partitions, context, progress), affected, kafka, progress);
     }
 
     private static String nextAfterList(List<PartitionReplicas> affected) {
@@ -227,7 +227,7 @@ public final class ReplicasCommand implements Callable<Integer> {
 
     private void report(List<Setback> setbacks, Brokers kafka) {
         MessageWriter err = new MessageWriter(spec.commandLine().getErr());
-        GivingUp givingUp = new GivingUp(kafka.replicas(), commands);
+        GivingUp givingUp = new GivingUp(kafka, commands);
         Map<List<String>, List<Setback>> bySteps = new LinkedHashMap<>();
         int givenUp = 0;
         for (Setback setback : setbacks) {

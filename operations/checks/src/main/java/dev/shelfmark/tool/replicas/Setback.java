@@ -141,12 +141,23 @@ record Setback(
                         "Run the cure again, which goes on from the new offset."));
     }
 
-    static Setback notServed(PartitionReplicas partition, long offset) {
+    static Setback notServed(PartitionReplicas partition, long offset, String why) {
         return new Setback(
                 partition,
-                "broker " + partition.leader() + " leads, but does not serve offset " + offset
-                        + ", so no replica was removed",
+                "broker " + partition.leader() + " leads, but does not serve offset " + offset + " (" + why
+                        + "), so no replica was removed",
                 List.of("Run 'shelfmark check --probe', and remove the cause that it reports.", AGAIN));
+    }
+
+    /** The log begins with a gap, or with a hole from a time when the topic was compacted. */
+    static Setback passed(PartitionReplicas partition, long offset, long first) {
+        String giveUp = "Run 'shelfmark check', and repair what it reports. If the records of " + partition.name()
+                + " before offset " + first + " are gone for good, give up their offsets, which cannot be undone:";
+        return new Setback(
+                partition,
+                notServed(partition, offset, "it returns offset " + first).cause(),
+                List.of(giveUp, AGAIN),
+                (commands, same) -> commands.deleteRecordsBefore(partition.name(), first));
     }
 
     /** Describes a new replica that has not become whole, and that the cure has removed again. */

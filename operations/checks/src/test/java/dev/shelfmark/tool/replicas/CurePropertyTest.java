@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Assignment;
+import dev.shelfmark.tool.support.kafka.FetchProbe.Result;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.MemoryReassigner;
 import dev.shelfmark.tool.support.kafka.MemoryReplicas;
 import dev.shelfmark.tool.support.kafka.MemoryReplicas.Log;
-import dev.shelfmark.tool.support.kafka.Reassigner.Reading;
 import dev.shelfmark.tool.support.kafka.Reassigner.Reassignment;
 import dev.shelfmark.tool.support.kafka.Replica;
 import java.io.IOException;
@@ -123,8 +123,8 @@ final class CurePropertyTest {
                         shuffled.subList(0, Math.min(brokers.size(), 1 + random.nextInt(3))));
             }
             kafka.joins = replica -> new Log(leadersLog(replica.partition()).start(), true, 1_000);
-            kafka.reads = (partition, offset) ->
-                    leadersLog(partition).hasEpochAtStart() || offset >= 800 ? Reading.SERVED : Reading.OUT_OF_RANGE;
+            shell.brokers.fetches = (partition, offset) ->
+                    leadersLog(partition).hasEpochAtStart() || offset >= 800 ? Result.SERVED : Result.OUT_OF_RANGE;
             faults = random.nextInt(6);
             while (faults > 0 && random.nextBoolean()) {
                 harmABroker();

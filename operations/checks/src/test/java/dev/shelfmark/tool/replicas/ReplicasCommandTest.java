@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Assignment;
+import dev.shelfmark.tool.support.kafka.FetchProbe.Result;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.MemoryReassigner;
 import dev.shelfmark.tool.support.kafka.MemoryReplicas;
 import dev.shelfmark.tool.support.kafka.MemoryReplicas.Log;
-import dev.shelfmark.tool.support.kafka.Reassigner.Reading;
 import dev.shelfmark.tool.support.kafka.Replica;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -50,6 +50,7 @@ final class ReplicasCommandTest {
         replicas = shell.brokers.replicas();
         kafka = replicas.reassigner();
         replicas.assign(ORDERS, 2, 1, 3);
+        shell.brokers.fetches = (partition, offset) -> Result.SERVED;
     }
 
     private Shell.Result run(String options) {
@@ -146,9 +147,9 @@ final class ReplicasCommandTest {
     void theNewLeaderServesTheStartFromBeforeTheElectionBeforeAnyRemoval() {
         replicas.logs.put(new Replica(ORDERS, 2), new Log(50, false, 1_000));
         List<String> reads = new ArrayList<>();
-        kafka.reads = (partition, offset) -> {
+        shell.brokers.fetches = (partition, offset) -> {
             reads.add(offset + " from " + kafka.assignment(partition).leader() + " of " + replicasOf(partition));
-            return Reading.SERVED;
+            return Result.SERVED;
         };
 
         assertThat(cure().exits(0).err()).contains("#check-the-consumer-groups", "cured 1 of 1 partition");
@@ -157,17 +158,41 @@ final class ReplicasCommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"OUT_OF_RANGE", "FAILED"})
-    void aLeaderThatDoesNotServeTheStartKeepsAllReplicasButHoldsUpNoOtherPartition(Reading reading) {
+    @CsvSource({"OUT_OF_RANGE", "PASSED", "FAILED", "UNKNOWN"})
+    void aLeaderThatDoesNotServeTheStartKeepsAllReplicasButHoldsUpNoOtherPartition(Result reading) {
         replicas.makeLate(ORDERS, 2);
         replicas.assign(OTHER, 1, 2, 3);
         replicas.makeLate(OTHER, 2);
-        kafka.reads = (partition, offset) -> partition.equals(ORDERS) ? reading : Reading.SERVED;
+        shell.brokers.fetches = (partition, offset) -> partition.equals(ORDERS) ? reading : Result.SERVED;
 
         assertThat(cure().exits(1).err())
                 .contains("cannot cure orders-0: broker 1 leads, but does not serve offset 0", "cured 1 of 2");
 
         assertThat(replicasOf(ORDERS)).containsExactly(1, 3, 2);
+    }
+
+    @Test
+    void aNewLeaderGetsTimeToServeTheStart() {
+        replicas.makeLate(ORDERS, 2);
+        shell.brokers.fetches =
+                (partition, offset) -> replicas.waited().toSeconds() < 30 ? Result.FAILED : Result.SERVED;
+
+        cure().exits(0);
+    }
+
+    /** A topic that was once compacted can begin with a hole, which looks like a gap. */
+    @Test
+    void aStartThatTheLeaderPassesCanBeGivenUp() {
+        replicas.assign(ORDERS, 1, 3, 2);
+        replicas.makeLate(ORDERS, 2);
+        shell.brokers.fetches = (partition, offset) -> offset < 104 ? Result.PASSED : Result.SERVED;
+        shell.brokers.passesTo = 104;
+
+        new CureOperator(shell.brokers).follow(cure().exits(1).err());
+
+        assertThat(replicas.logs.getOrDefault(new Replica(ORDERS, 1), Log.WHOLE).start())
+                .isEqualTo(104);
+        cure().exits(0);
     }
 
     @Test
@@ -448,7 +473,7 @@ final class ReplicasCommandTest {
         Stream.of(1, 2, 3).forEach(broker -> replicas.makeLate(ORDERS, broker));
         shell.brokers.registered.put(4, hasSpare);
         kafka.stalling.add(4);
-        kafka.reads = (partition, offset) -> offset < firstEpoch ? Reading.OUT_OF_RANGE : Reading.SERVED;
+        shell.brokers.fetches = (partition, offset) -> offset < firstEpoch ? Result.OUT_OF_RANGE : Result.SERVED;
 
         assertThat(cure().exits(1).err())
                 .contains(
@@ -461,11 +486,16 @@ final class ReplicasCommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"SERVED, give up nothing", "FAILED, does not show which"})
-    void noDeletionIsAdvisedUnlessTheLeaderRefusesTheRecords(Reading reading, String advice) {
+    @CsvSource({
+        "SERVED, give up nothing",
+        "PASSED, give up nothing",
+        "FAILED, does not show which",
+        "UNKNOWN, does not show which"
+    })
+    void noDeletionIsAdvisedUnlessTheLeaderRefusesTheRecords(Result reading, String advice) {
         replicas.assign(ORDERS, 1, 2, 3, 4);
         Stream.of(1, 2, 3, 4).forEach(broker -> replicas.makeLate(ORDERS, broker));
-        kafka.reads = (partition, offset) -> reading;
+        shell.brokers.fetches = (partition, offset) -> reading;
 
         assertThat(run("--cure").exits(1).err()).contains(advice);
     }
@@ -475,7 +505,7 @@ final class ReplicasCommandTest {
         replicas.assign(ORDERS, 2);
         replicas.makeLate(ORDERS, 2);
         kafka.stalling.addAll(Set.of(1, 3, 4));
-        kafka.reads = (partition, offset) -> offset < 300 ? Reading.OUT_OF_RANGE : Reading.SERVED;
+        shell.brokers.fetches = (partition, offset) -> offset < 300 ? Result.OUT_OF_RANGE : Result.SERVED;
         Map<TopicPartition, String> lastSaved = new HashMap<>();
         kafka.onChange = () -> lastSaved.putAll(kafka.notes);
         assertThat(cure().exits(1).err()).contains("\"offset\":300}");
@@ -575,6 +605,36 @@ final class ReplicasCommandTest {
         new CureOperator(shell.brokers).follow(advice);
         cure().exits(0);
         assertThat(replicasOf(ORDERS)).containsExactly(2, 1, 3).allMatch(this::isWhole);
+    }
+
+    @Test
+    void aRemovedReplicaReturnsAlthoughAnotherOnesBrokerIsDown() {
+        replicas.assign(ORDERS, 1, List.of(1, 2, 3), Set.of(1));
+        Stream.of(2, 3).forEach(broker -> replicas.makeLate(ORDERS, broker));
+        shell.brokers.registered.put(4, false);
+        replicas.onPause = () -> {
+            if (!replicasOf(ORDERS).contains(2)) {
+                kafka.stop(2);
+            }
+        };
+
+        assertThat(cure().exits(1).err()).contains("Start broker 2.");
+
+        assertThat(replicasOf(ORDERS)).containsExactly(1, 3);
+    }
+
+    @Test
+    void aBrokerThatDiesWhileItsNewReplicaJoinsIsNamed() {
+        replicas.makeLate(ORDERS, 2);
+        replicas.onPause = () -> {
+            if (!kafka.reassignments().isEmpty()) {
+                kafka.stop(2);
+            }
+        };
+
+        new CureOperator(shell.brokers).withGone(2).follow(cure().exits(1).err());
+
+        assertThat(replicasOf(ORDERS)).containsExactly(1, 3, 4);
     }
 
     @Test

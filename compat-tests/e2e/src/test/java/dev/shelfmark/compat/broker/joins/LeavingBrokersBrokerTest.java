@@ -59,7 +59,8 @@ final class LeavingBrokersBrokerTest {
     @MethodSource("kafkas")
     void theAdviceLeadsToACure(KafkaDistribution kafka) throws IOException {
         SkippedBackEnds.abortIfNamed("postgres");
-        try (ClusterUnderTest cluster = new ClusterUnderTest(kafka, "leaving-brokers", LeavingBrokersBrokerTest::start)) {
+        try (ClusterUnderTest cluster =
+                new ClusterUnderTest(kafka, "leaving-brokers", LeavingBrokersBrokerTest::start)) {
             shared = cluster;
             shell = new GuideShell(cluster.cluster(), kafka, directory);
             try {
@@ -135,22 +136,31 @@ final class LeavingBrokersBrokerTest {
     private void cordon(int id) {
         ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(id));
         AlterConfigOp all = new AlterConfigOp(new ConfigEntry("cordoned.log.dirs", "*"), AlterConfigOp.OpType.SET);
-        Kafka.answer(shared.cluster().admin().incrementalAlterConfigs(Map.of(broker, List.of(all))).all(), "cordoning");
+        Kafka.answer(
+                shared.cluster()
+                        .admin()
+                        .incrementalAlterConfigs(Map.of(broker, List.of(all)))
+                        .all(),
+                "cordoning");
     }
 
     private void cureAfterABrokerHasGone() throws IOException {
         Broker leaving = shared.cluster().broker(2);
         leaving.storage().of("gone-late").failAt(StoragePoint.BEFORE_INDEX_READ);
-        assertThat(cure("gone-late").exits(1).output()).contains("cannot cure gone-late-0: the new replica on broker 2");
+        assertThat(cure("gone-late").exits(1).output())
+                .contains("cannot cure gone-late-0: the new replica on broker 2");
 
         leaving.kill();
         shared.cluster().awaitDown(leaving);
         topic("gone-whole").awaitInSync(0, Set.of(1, 3));
         assertThatTheEligibleLeaderIsKnown();
         ShelfmarkCommand auditor = ShelfmarkCommand.in(
-                directory, shared.catalogue().auditorSettings(), shared.cluster().bootstrapServers());
+                directory,
+                shared.catalogue().auditorSettings(),
+                shared.cluster().bootstrapServers());
         auditor.run("check", "--quick", "--only", "GAP", "--topic", "gone-*").exits(0);
-        assertThat(cure("gone-*").exits(1).output()).contains("cannot cure gone-whole-0: broker 2 is down", "Start broker 2.");
+        assertThat(cure("gone-*").exits(1).output())
+                .contains("cannot cure gone-whole-0: broker 2 is down", "Start broker 2.");
 
         Kafka.answer(shared.cluster().admin().unregisterBroker(2).all(), "unregistering a broker");
         shell.run(ReplicasCommandLine.advised(cure("gone-*").exits(1).output(), "kafka-"));
@@ -175,7 +185,10 @@ final class LeavingBrokersBrokerTest {
     private void assertThatItIsWholeOn(String name, Integer... replicas) throws IOException {
         assertThat(replicasOf(name)).containsExactly(replicas);
         assertThat(new ReplicasCommandLine(shell, name).list()).isEmpty();
-        assertThat(Objects.requireNonNull(ledgers.get(name)).verify(0, "read_uncommitted").records()).isEqualTo(RECORDS);
+        assertThat(Objects.requireNonNull(ledgers.get(name))
+                        .verify(0, "read_uncommitted")
+                        .records())
+                .isEqualTo(RECORDS);
     }
 
     private ShelfmarkCommand.Result cure(String pattern) throws IOException {

@@ -2,10 +2,6 @@ package dev.shelfmark.tool.support.kafka;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
-import dev.shelfmark.retry.Backoff;
-import dev.shelfmark.retry.Deadline;
-import dev.shelfmark.retry.Ticker;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,37 +13,23 @@ import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeLogDirsOptions;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.ElectionType;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Implements {@link Reassigner} with Kafka's admin client and a consumer. */
+/** Implements {@link Reassigner} with Kafka's admin client. */
 final class KafkaReassigner implements Reassigner {
 
     private static final int ONE_BROKER_TIMEOUT_MS = 5_000;
-    private static final Duration READ_LIMIT = Duration.ofSeconds(30);
-    private static final Duration POLL = Duration.ofMillis(50);
 
-    /** A consumer repeats a failed fetch at once, and the leader logs each failure, so we poll less and less often. */
-    private static final Backoff POLLS = new Backoff(Duration.ofMillis(1), Duration.ofSeconds(1));
-
-    /** Without a rack, the leader itself answers. */
-    private static final Map<String, Object> FROM_THE_LEADER =
-            Map.of("client.rack", "", "isolation.level", "read_uncommitted", "max.poll.records", 1);
-
-    private final KafkaConnection connection;
     private final KafkaClients kafka;
     private final Admin admin;
 
-    KafkaReassigner(KafkaConnection connection, KafkaClients kafka) {
-        this.connection = connection;
+    KafkaReassigner(KafkaClients kafka) {
         this.kafka = kafka;
         this.admin = kafka.admin();
     }
@@ -117,29 +99,6 @@ final class KafkaReassigner implements Reassigner {
                     .ifPresent(failure -> {
                         throw kafka.translate(action, failure);
                     });
-        }
-    }
-
-    @Override
-    public Reading read(TopicPartition partition, long offset) {
-        Deadline deadline = Deadline.in(READ_LIMIT);
-        try (KafkaConsumer<byte[], byte[]> consumer = connection.consumer(FROM_THE_LEADER)) {
-            consumer.assign(List.of(partition));
-            consumer.seek(partition, offset);
-            for (int attempt = 1; !deadline.passed(); attempt++) {
-                // The markers of transactions only move the position.
-                if (!consumer.poll(POLL).isEmpty() || consumer.position(partition) > offset) {
-                    return Reading.SERVED;
-                }
-                if (!Ticker.SYSTEM.sleep(POLLS.limit(attempt))) {
-                    break;
-                }
-            }
-            return Reading.FAILED;
-        } catch (OffsetOutOfRangeException e) {
-            return Reading.OUT_OF_RANGE;
-        } catch (KafkaException e) {
-            throw kafka.translate("read " + partition, e);
         }
     }
 

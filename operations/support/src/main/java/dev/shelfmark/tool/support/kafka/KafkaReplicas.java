@@ -258,6 +258,6 @@ final class KafkaReplicas implements Replicas {
 
     @Override
     public Reassigner reassigner() {
-        return new KafkaReassigner(kafka.connection(), kafka);
+        return new KafkaReassigner(kafka);
     }
 }

@@ -19,15 +19,6 @@ public interface Reassigner {
         public static final Reassignment NONE = new Reassignment(Set.of(), Set.of());
     }
 
-    /** What came of asking a leader for a record. */
-    enum Reading {
-        SERVED,
-        /** The leader says that it has no such offset. */
-        OUT_OF_RANGE,
-        /** The leader has failed, or stayed silent, for half a minute. */
-        FAILED
-    }
-
     Map<TopicPartition, Reassignment> reassignments();
 
     /** Returns the brokers that run and answer, and for each whether all of its log directories are cordoned. */
@@ -45,9 +36,6 @@ public interface Reassigner {
 
     /** Lets the first replica of each partition lead, provided that it is in sync. */
     void electPreferredLeaders(Set<TopicPartition> partitions);
-
-    /** Fetches from an offset of the partition's leader, as a consumer does. */
-    Reading read(TopicPartition partition, long offset);
 
     /** Returns the texts that {@link #putNotes} has stored in the cluster. Kafka drops them with their topic. */
     Map<TopicPartition, String> notes();

@@ -33,6 +33,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -143,6 +144,10 @@ public final class MemoryBrokers implements Brokers {
 
     /** What a leader answers to a fetch of an offset. Commands ask only for offsets that seem to be lost. */
     public LongFunction<FetchProbe.Result> fetchResults = offset -> FetchProbe.Result.OUT_OF_RANGE;
+
+    /** Replaces {@link #fetchResults} if the answer depends on the partition. */
+    public BiFunction<TopicPartition, Long, FetchProbe.Result> fetches =
+            (partition, offset) -> fetchResults.apply(offset);
 
     /** Where the records begin that a leader returns if it passes a gap. */
     public long passesTo = Long.MAX_VALUE;
@@ -635,7 +640,7 @@ public final class MemoryBrokers implements Brokers {
 
     @Override
     public FetchProbe fetch(TopicIdPartition partition, long offset) {
-        FetchProbe.Result result = fetchResults.apply(offset);
+        FetchProbe.Result result = fetches.apply(partition.topicPartition(), offset);
         long first = switch (result) {
             case SERVED -> offset;
             case PASSED -> passesTo;

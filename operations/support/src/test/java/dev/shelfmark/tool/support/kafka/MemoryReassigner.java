@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -24,8 +23,6 @@ public final class MemoryReassigner implements Reassigner {
     public Function<Replica, Log> joins = replica -> Log.WHOLE;
 
     public final Set<Integer> stalling = new HashSet<>();
-
-    public BiFunction<TopicPartition, Long, Reading> reads = (partition, offset) -> Reading.SERVED;
 
     /** Runs after each change that a client has made. */
     public Runnable onChange = () -> {};
@@ -276,11 +273,6 @@ public final class MemoryReassigner implements Reassigner {
             }
             onChange.run();
         }
-    }
-
-    @Override
-    public Reading read(TopicPartition partition, long offset) {
-        return reads.apply(partition, offset);
     }
 
     @Override
