@@ -194,9 +194,9 @@ class DisturbedDatabaseTest {
         Pattern.compile("'shelfmark ([^']+)'").matcher(warning).results().forEach(advised -> {
             String command =
                     advised.group(1).replace("FILE", directory.resolve("plan").toString()) + options;
-            System.out.println(shelfmark.run(command.split(" ", -1)).output());
-            System.out.println(
-                    shelfmark.run((command + " --yes").split(" ", -1)).output());
+            assertThat(shelfmark.run(command.split(" ", -1)).output()).contains("--yes");
+            assertThat(shelfmark.run((command + " --yes").split(" ", -1)).output())
+                    .containsPattern("(repaired|deleted) \\d+");
         });
     }
 

@@ -183,12 +183,8 @@ class RollingUpgradeTest {
         stopLoad();
     }
 
-    /** Returns to the previous release's views as the changelog says. */
+    /** Returns to the previous release's views as the guide says. */
     private void goBack(CatalogueServer catalogue) throws IOException {
-        if (catalogue instanceof JdbcCatalogue jdbc) {
-            jdbc.server()
-                    .execute(JdbcCatalogue.DATABASE, "set role owner; drop function shelfmark.allow_outdated cascade");
-        }
         PreviousRelease.upgradeSchema(catalogue.ownerSettings(), scratch);
     }
 
