@@ -6,6 +6,8 @@ import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.migrate.shared.BrokerInstructions;
+import dev.shelfmark.tool.migrate.shared.Obstacles;
+import dev.shelfmark.tool.migrate.shared.ZooKeeperCheck;
 import dev.shelfmark.tool.migrate.strimzi.KafkaResource;
 import dev.shelfmark.tool.storage.bucket.Bucket;
 import dev.shelfmark.tool.storage.bucket.BucketOptions;
@@ -132,6 +134,9 @@ public final class InitCommand extends ToolCommand {
                     identity.requireNoSecondCluster(context().now());
                     identity.requireSameCluster(context().now());
                 }
+                if (!isRegistered(administration, kafka.clusterId())) {
+                    Obstacles.requireNone(ZooKeeperCheck.find(kafka).stream().toList(), progress());
+                }
                 brokersHaveThePlugin = BrokerInstructions.areFollowedBy(kafka);
                 NewCluster cluster = checkWithBrokers(kafka, brokersHaveThePlugin);
                 Optional<Integer> newTopic =
@@ -149,10 +154,14 @@ public final class InitCommand extends ToolCommand {
         }
     }
 
+    private boolean isRegistered(StoreAdministration administration, String id) {
+        return administration.schema().current() > 0
+                && target().clusters().find(id).isPresent();
+    }
+
     private void register(StoreAdministration administration, NewCluster cluster) {
         String id = cluster.id();
-        boolean known = administration.schema().current() > 0
-                && target().clusters().find(id).isPresent();
+        boolean known = isRegistered(administration, id);
         if (!known) {
             requireNew(cluster);
         }

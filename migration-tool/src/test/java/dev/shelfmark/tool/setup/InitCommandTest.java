@@ -87,6 +87,30 @@ class InitCommandTest {
     }
 
     @Test
+    void aClusterWithZooKeeperIsRefusedUnlessItIsRegisteredAlready() {
+        Map<String, String> zooKeeper = Map.of("zookeeper.connect", "zk:2181", "process.roles", "");
+        shell.brokers.settings.put(1, zooKeeper);
+
+        assertThat(shell.runConfigured(INIT).exits(1).err()).contains("broker 1", "ZooKeeper", "KRaft first");
+        assertThat(shell.provider.schemaVersion).isZero();
+        assertThat(shell.brokers.hasMetadataTopic()).isFalse();
+
+        // A broker that has just moved to KRaft may still have the old line in its file.
+        shell.brokers.settings.put(1, Map.of("zookeeper.connect", "zk:2181", "process.roles", "broker"));
+        shell.runConfigured(INIT).exits(0);
+
+        shell.brokers.settings.put(1, zooKeeper);
+        shell.runConfigured(INIT).exits(0);
+    }
+
+    @Test
+    void aBrokerThatHidesItsRolesIsNotTakenForOneWithZooKeeper() {
+        shell.brokers.settings.put(1, Map.of("zookeeper.connect", "zk:2181"));
+
+        shell.runConfigured(INIT).exits(0);
+    }
+
+    @Test
     void aNewClusterGetsTheCutoverMarkerOnce() {
         assertThat(shell.runConfigured(INIT).exits(0).err()).isEmpty();
         assertMarked(50);

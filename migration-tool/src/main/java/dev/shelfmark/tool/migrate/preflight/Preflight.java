@@ -13,6 +13,7 @@ import dev.shelfmark.tool.migrate.run.StateChanges;
 import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.tool.migrate.shared.Obstacle.Kind;
 import dev.shelfmark.tool.migrate.shared.Obstacles;
+import dev.shelfmark.tool.migrate.shared.ZooKeeperCheck;
 import dev.shelfmark.tool.support.cluster.ClusterIdentity;
 import dev.shelfmark.tool.support.cluster.Statuses;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
@@ -235,6 +236,10 @@ public final class Preflight {
         found.addAll(ofKafka);
         if (goal == Goal.IMPORT || goal == Goal.CUTOVER) {
             KafkaRules.oldBrokers(run.kafka, layout).ifPresent(found::add);
+            // A cluster that has begun to use the plugin must be able to finish, and to go back.
+            if (record == null) {
+                ZooKeeperCheck.find(run.kafka).ifPresent(found::add);
+            }
         }
         if (createsTopic(layout) && !run.kafka.mayCreateMetadataTopic()) {
             found.add(KafkaRules.noCreateAcl());

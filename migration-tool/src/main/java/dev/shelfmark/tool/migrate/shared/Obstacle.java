@@ -36,6 +36,7 @@ public record Obstacle(
         NO_CREATE_ACL,
         HIDDEN_TOPICS,
         OLD_KAFKA,
+        ZOOKEEPER,
         NO_METADATA_TOPIC,
         TOPIC_COMPACTED,
         TOPIC_RETENTION,

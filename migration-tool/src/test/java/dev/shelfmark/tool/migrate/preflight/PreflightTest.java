@@ -46,6 +46,22 @@ class PreflightTest extends MigratingCluster {
     }
 
     @Test
+    void aClusterWithZooKeeperIsRefusedUnlessItsMigrationHasBegun() throws IOException {
+        Map<String, String> zooKeeper = Map.of("zookeeper.connect", "zk:2181", "process.roles", "");
+        shell.brokers.settings.put(1, zooKeeper);
+
+        assertThat(kinds(migrate(CHECK).exits(1), "ERROR")).containsExactly("ZOOKEEPER");
+        assertThat(migrate("--import-only").exits(1).err()).contains("KRaft first");
+        assertThat(shell.provider.schemaVersion).isZero();
+
+        shell.brokers.settings.put(1, Map.of("zookeeper.connect", "zk:2181", "process.roles", "broker"));
+        migrate("--import-only").exits(0);
+
+        shell.brokers.settings.put(1, zooKeeper);
+        migrate("--import-only").exits(0);
+    }
+
+    @Test
     void allObstaclesOfAMigrationComeInOneList() throws IOException {
         shell.provider.schemaVersion = 1;
         shell.brokers.denied.addAll(List.of(AclOperation.READ, AclOperation.WRITE, AclOperation.DELETE));
