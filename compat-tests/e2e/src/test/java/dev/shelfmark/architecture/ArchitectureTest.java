@@ -1,8 +1,12 @@
 package dev.shelfmark.architecture;
 
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.core.domain.JavaModifier.PUBLIC;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -22,6 +26,7 @@ import dev.shelfmark.plugin.broker.BrokerThread;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.tool.storage.bucket.ObjectStorage;
+import dev.shelfmark.tool.support.kafka.Leaders;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -377,6 +382,29 @@ final class ArchitectureTest {
                 "support.listing",
                 "storage.reader",
                 "storage.bucket");
+    }
+
+    /** A command that knows only some of a log's epochs takes abandoned segments for live ones. */
+    @Test
+    void onlyTheModelOfALogInterpretsItsEpochs() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages("dev.shelfmark.tool.support.kafka", "dev.shelfmark.tool.support.log")
+                .should()
+                .callMethodWhere(target(name("epochEnds")).and(target(owner(assignableTo(Leaders.class)))))
+                .check(PRODUCT);
+    }
+
+    @Test
+    void onlyOnePackageAsksKafkaForOffsets() {
+        noClasses()
+                .that()
+                .resideInAPackage(TOOL)
+                .and()
+                .resideOutsideOfPackage("dev.shelfmark.tool.support.kafka")
+                .should()
+                .callMethodWhere(target(name("listOffsets")))
+                .check(PRODUCT);
     }
 
     private static void requireLayers(String... fromTheBottom) {

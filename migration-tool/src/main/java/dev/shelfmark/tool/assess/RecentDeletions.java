@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  *   <li>Failed uploads, which Kafka deletes at once, and which show that a partition's uploads are stalled.
  *   <li>The most recently expired segments. After a broker is killed, its log start offset may fall back to offsets
  *       that retention has already deleted, and only these segments show that the offsets expired and were not lost
- *       (see {@code Expiry}). A single record per partition stands for all of them.
+ *       (see {@code ExpiredOffsets}). A single record per partition stands for all of them.
  *   <li>Segments that are deleted while the command runs. The bucket's listing may still have their objects.
  * </ul>
  */

@@ -21,6 +21,7 @@ import dev.shelfmark.tool.support.cli.Workers;
 import dev.shelfmark.tool.support.cluster.Actor;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.log.CountedLog;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -134,7 +135,7 @@ final class CopyRetirement {
         return rows.isEmpty()
                 ? Optional.empty()
                 : Optional.of(Formats.count(rows.size()) + (rows.size() == 1 ? " second copy (" : " second copies (")
-                        + Formats.bytes(Overlap.bytes(rows)) + ") of " + Obstacles.some(partitions));
+                        + Formats.bytes(CountedLog.bytesOf(rows)) + ") of " + Obstacles.some(partitions));
     }
 
     /** Decides again before each commit, so that a row goes only while the segments that replace it are still finished. */

@@ -4,12 +4,12 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.migrate.run.Migration;
 import dev.shelfmark.tool.migrate.run.TopicRules;
 import dev.shelfmark.tool.migrate.shared.Obstacle;
-import dev.shelfmark.tool.support.cluster.RetentionLimits;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
+import dev.shelfmark.tool.support.log.CountedLog;
+import dev.shelfmark.tool.support.log.RetentionLimits;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -71,9 +71,9 @@ final class EarlyExpiry {
                 continue;
             }
             // Kafka deletes the oldest segment if retention.bytes would remain without it.
-            long left = Overlap.bytes(segments)
-                    + onlyLocalBytes(segments, logs.get(partition), topic)
-                    - oldest(segments).sizeInBytes();
+            CountedLog log = CountedLog.withoutPlugin(
+                    segments, overlap.log().start(), untieredBytes(segments, logs.get(partition), topic));
+            long left = log.bytes() - log.segments().get(0).sizeInBytes();
             long twice = overlap.bytesOfSecondCopies();
             long limit = Math.max(topic.retentionBytes() + twice, left + 1);
             needs.merge(
@@ -89,27 +89,17 @@ final class EarlyExpiry {
         return topic != null && topic.tiered() && topic.retentionBytes() >= 0;
     }
 
-    /** Kafka's order among segments with the same start is not ours to know, and the smallest would go soonest. */
-    private static SegmentRecord oldest(List<SegmentRecord> segments) {
-        return segments.stream()
-                .min(Comparator.comparingLong(SegmentRecord::startOffset).thenComparingInt(SegmentRecord::sizeInBytes))
-                .orElseThrow();
-    }
-
-    /** Without Describe on the cluster, the size on disk is unknown, and we assume a full active segment. */
-    private static long onlyLocalBytes(List<SegmentRecord> segments, @Nullable PartitionLog log, TopicInfo topic) {
-        if (log == null || log.bytes() < 0 || log.localStart() < 0) {
-            return topic.segmentBytes();
-        }
-        long alsoTiered = 0;
-        long next = log.localStart();
-        for (SegmentRecord segment : segments) {
-            if (segment.startOffset() >= next) {
-                alsoTiered += segment.sizeInBytes();
-                next = segment.endOffset() + 1;
-            }
-        }
-        return Math.max(0, log.bytes() - alsoTiered);
+    /**
+     * Errs on the large side: a segment that begins before the leader's disk is not subtracted, and without Describe on the
+     * cluster, which the size on disk needs, we assume a full active segment.
+     */
+    private static long untieredBytes(List<SegmentRecord> segments, @Nullable PartitionLog log, TopicInfo topic) {
+        long bytes = CountedLog.untieredBytes(
+                segments.stream()
+                        .filter(row -> log != null && row.startOffset() >= log.localStart())
+                        .toList(),
+                log);
+        return bytes < 0 ? topic.segmentBytes() : bytes;
     }
 
     private Obstacle loss(Excess excess, String otherCure) {

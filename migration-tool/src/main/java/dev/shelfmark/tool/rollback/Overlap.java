@@ -3,8 +3,8 @@ package dev.shelfmark.tool.rollback;
 import dev.shelfmark.catalogue.rules.SmallestCover;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.check.snapshot.RecordSet;
+import dev.shelfmark.tool.support.log.CountedLog;
 import dev.shelfmark.tool.support.log.LeaderLog;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -25,7 +25,7 @@ record Overlap(TopicIdPartition partition, LeaderLog log, List<SegmentRecord> se
     }
 
     long bytesOfSecondCopies() {
-        return bytes(secondCopies());
+        return CountedLog.bytesOf(secondCopies());
     }
 
     /** Returns the finished segments whose records the smallest cover of intact segments has, in every epoch. */
@@ -46,9 +46,5 @@ record Overlap(TopicIdPartition partition, LeaderLog log, List<SegmentRecord> se
 
     Overlap keeping(Predicate<SegmentRecord> wanted) {
         return new Overlap(partition, log, segments.stream().filter(wanted).toList());
-    }
-
-    static long bytes(Collection<SegmentRecord> segments) {
-        return segments.stream().mapToLong(SegmentRecord::sizeInBytes).sum();
     }
 }

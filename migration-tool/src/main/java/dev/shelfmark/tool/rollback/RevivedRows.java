@@ -7,6 +7,7 @@ import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.tool.migrate.shared.Obstacles;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.kafka.LogRange;
+import dev.shelfmark.tool.support.log.CountedLog;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -90,7 +91,7 @@ final class RevivedRows {
     private String describe() {
         List<SegmentRecord> all =
                 expired.values().stream().flatMap(List::stream).toList();
-        return Formats.count(all.size(), "expired segment") + " (" + Formats.bytes(Overlap.bytes(all)) + ") of "
+        return Formats.count(all.size(), "expired segment") + " (" + Formats.bytes(CountedLog.bytesOf(all)) + ") of "
                 + Obstacles.some(expired.keySet().stream()
                         .map(TopicIdPartition::topicPartition)
                         .toList());

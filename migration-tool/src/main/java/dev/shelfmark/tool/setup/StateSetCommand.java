@@ -11,13 +11,13 @@ import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.cluster.ClusterIdentity;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
 import dev.shelfmark.tool.support.cluster.Coverage;
-import dev.shelfmark.tool.support.cluster.Expiry;
 import dev.shelfmark.tool.support.cluster.SharedTopics;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.groups.GroupGuard;
 import dev.shelfmark.tool.support.groups.LostRange;
 import dev.shelfmark.tool.support.groups.SkipOption;
 import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.log.ExpiredOffsets;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -201,7 +201,7 @@ public final class StateSetCommand extends ToolCommand {
             }
             new ClusterIdentity(target().store(), cluster)
                     .requireSameCluster(context().now());
-            List<Coverage.Gap> gaps = Expiry.leaveOut(
+            List<Coverage.Gap> gaps = ExpiredOffsets.leaveOut(
                     Coverage.gaps(cluster, target().store()),
                     cluster,
                     target().listing(),

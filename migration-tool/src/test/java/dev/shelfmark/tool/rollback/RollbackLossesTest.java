@@ -233,6 +233,18 @@ class RollbackLossesTest extends MigratingCluster {
         assertKafkaHasOnly(all);
     }
 
+    /** No row has epoch 1, which holds the offsets 10 to 29 of the log. */
+    @Test
+    void anEpochThatIsNotTieredYetShowsThatASegmentIsAbandoned() throws IOException {
+        nameTheBucket();
+        List<SegmentRecord> all = List.of(tier(0, 19, Map.of(0, 0L, 2, 10L)), tier(0, 9));
+        shell.brokers.epochEnds.putAll(Map.of(0, 10L, 1, 30L, 2, 30L));
+
+        rollback().exits(0);
+
+        assertKafkaHasOnly(all);
+    }
+
     @ParameterizedTest
     @ValueSource(longs = {50, -1})
     void withoutTheBucketItStopsWithALimitThatLetsItPass(long onDisk) {

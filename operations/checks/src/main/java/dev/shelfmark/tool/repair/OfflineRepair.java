@@ -17,12 +17,12 @@ import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
 import dev.shelfmark.tool.support.cluster.Coverage;
-import dev.shelfmark.tool.support.cluster.Expiry;
 import dev.shelfmark.tool.support.cluster.Statuses;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.log.ExpiredOffsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -299,7 +299,7 @@ record OfflineRepair(
     private List<Coverage.Gap> gaps(Brokers brokers, Set<PartitionKey> leaderless) {
         List<Coverage.Gap> gaps =
                 Coverage.gaps(brokers, session.store().store(), id -> !leaderless.contains(keyOf(id)));
-        return Expiry.leaveOut(gaps, brokers, session.listing(), checker.now());
+        return ExpiredOffsets.leaveOut(gaps, brokers, session.listing(), checker.now());
     }
 
     private PartitionKey keyOf(TopicIdPartition id) {

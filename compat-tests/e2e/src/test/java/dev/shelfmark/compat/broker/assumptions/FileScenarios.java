@@ -23,6 +23,10 @@ import dev.shelfmark.plugin.broker.LogDirectories;
 import dev.shelfmark.plugin.broker.LogMetricsReader;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.KafkaBrokers;
+import dev.shelfmark.tool.support.kafka.KafkaConnection;
+import dev.shelfmark.tool.support.log.LeaderLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +35,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.UUID;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
@@ -146,6 +151,23 @@ abstract class FileScenarios extends KafkaScenarios {
         assertThat(epochOfTheStart(topic))
                 .as("the leader epoch of the log start offset after a deletion")
                 .contains(secondEpoch);
+    }
+
+    @Test
+    void tellsWhereAllEpochsEndInOneRequest() {
+        TieredTopic topic = inThreeEpochs("epoch-ends");
+        KafkaConnection connection = new KafkaConnection(shared.cluster().bootstrapServers(), new Properties());
+
+        try (Brokers brokers = new KafkaBrokers(connection, notice -> {})) {
+            LeaderLog log = LeaderLog.ask(brokers, topic.partition(0)).orFail("read the leader epochs");
+
+            assertThat(log.epochEnds())
+                    .as("the end of each leader epoch")
+                    .containsExactly(
+                            Map.entry(0, 200L),
+                            Map.entry(epochFrom(SECOND_EPOCH, topic), 400L),
+                            Map.entry(log.epochEnds().lastKey(), 600L));
+        }
     }
 
     /** After a kill, the broker recovers its epochs from the records on its disk. */

@@ -12,10 +12,10 @@ import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.rules.GapRules;
 import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
 import dev.shelfmark.tool.check.snapshot.SegmentCoverage;
-import dev.shelfmark.tool.support.cluster.Expiry;
 import dev.shelfmark.tool.support.kafka.Leaders;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.ReadProbe;
+import dev.shelfmark.tool.support.log.ExpiredOffsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds leaders whose log starts at offsets that have already been deleted, for example by the previous leader. Those
- * offsets have {@linkplain Expiry expired}, so they are no gap, and a probe skips them. However, the leader keeps
+ * offsets have {@linkplain ExpiredOffsets expired}, so they are no gap, and a probe skips them. However, the leader keeps
  * sending consumers there, so a consumer from the beginning gets no records at all.
  *
  * <p>A healthy partition looks the same for a moment after a crash, and if retention runs while we read. The monitor
@@ -87,7 +87,7 @@ public final class LogStartCheck {
         long start = snapshot.log().start();
         List<SegmentRecord> finished = snapshot.rows().in(COPY_SEGMENT_FINISHED);
         long localStart = Objects.requireNonNull(snapshot.tiered()).localStart();
-        long firstRetained = new Expiry(log.topic(), snapshot.log(), log, snapshot.now())
+        long firstRetained = new ExpiredOffsets(log.topic(), snapshot.log(), log, snapshot.now())
                 .firstRetained(snapshot.rows().all(), finished, localStart);
         if (firstRetained == start) {
             return Backlog.NONE;
@@ -128,7 +128,7 @@ public final class LogStartCheck {
     private static boolean haveBrokersDeleted(PartitionSnapshot snapshot, Finding finding) {
         RangeSet<Long> deleted = TreeRangeSet.create();
         snapshot.rows().all().stream()
-                .filter(Expiry::isDeletedByBroker)
+                .filter(ExpiredOffsets::isDeletedByBroker)
                 .forEach(row -> deleted.add(Range.closedOpen(row.startOffset(), row.endOffset() + 1)));
         return deleted.encloses(GapRules.offsetsOf(finding));
     }

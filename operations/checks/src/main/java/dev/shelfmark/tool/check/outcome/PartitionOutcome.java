@@ -1,6 +1,6 @@
 package dev.shelfmark.tool.check.outcome;
 
-import dev.shelfmark.tool.support.cluster.UploadProgress;
+import dev.shelfmark.tool.support.log.UploadProgress;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

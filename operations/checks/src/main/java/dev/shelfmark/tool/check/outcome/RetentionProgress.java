@@ -1,9 +1,11 @@
 package dev.shelfmark.tool.check.outcome;
 
+import static dev.shelfmark.tool.support.log.CountedLog.bytesOf;
+
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.support.cluster.Actor;
-import dev.shelfmark.tool.support.cluster.RetentionLimits;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
+import dev.shelfmark.tool.support.log.RetentionLimits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -46,7 +48,7 @@ public final class RetentionProgress {
         }
 
         public long bytes() {
-            return sizeOf(segments);
+            return bytesOf(segments);
         }
     }
 
@@ -91,11 +93,7 @@ public final class RetentionProgress {
         }
         this.uncountedBytes = Math.max(0, Math.min(waitingBytes, log.topic().segmentBytes()));
         this.retainedBytes =
-                remoteBytes < 0 ? -1 : remoteBytes - sizeOf(stored) + sizeOf(readable) + Math.max(0, waitingBytes);
-    }
-
-    private static long sizeOf(List<SegmentRecord> segments) {
-        return segments.stream().mapToLong(SegmentRecord::sizeInBytes).sum();
+                remoteBytes < 0 ? -1 : remoteBytes - bytesOf(stored) + bytesOf(readable) + Math.max(0, waitingBytes);
     }
 
     /**
@@ -121,7 +119,7 @@ public final class RetentionProgress {
                 break;
             }
             bytes -= removeUpTo(row.endOffset(), counted);
-            if (blocker == null && limits.deletes(row, bytes, now)) {
+            if (blocker == null && limits.deletes(row.maxTimestampMs(), bytes, now)) {
                 due.add(row);
                 continue;
             }
@@ -177,7 +175,7 @@ public final class RetentionProgress {
         }
         SegmentRecord last = leftovers.get(leftovers.size() - 1);
         boolean bySize = last.endOffset() + 1 == log.start() && reachesLimitWithout(last);
-        return bySize && !limits.deletes(last, retainedBytes, now);
+        return bySize && !limits.deletes(last.maxTimestampMs(), retainedBytes, now);
     }
 
     /** Whether {@code retention.bytes} was right to give up the first leftover. Requires {@link #hasExpiredTooEarly}. */
@@ -186,7 +184,7 @@ public final class RetentionProgress {
     }
 
     private boolean reachesLimitWithout(SegmentRecord leftover) {
-        return limits.isReachedBy(retainedBytes + sizeOf(leftovers) - leftover.sizeInBytes());
+        return limits.isReachedBy(retainedBytes + bytesOf(leftovers) - leftover.sizeInBytes());
     }
 
     /** The size of the log from its start offset on, or -1 if unknown. */

@@ -12,10 +12,10 @@ import dev.shelfmark.tool.check.snapshot.SegmentCoverage;
 import dev.shelfmark.tool.check.snapshot.SegmentObjects;
 import dev.shelfmark.tool.check.snapshot.TopicExistence;
 import dev.shelfmark.tool.support.cluster.Actor;
-import dev.shelfmark.tool.support.cluster.Expiry;
-import dev.shelfmark.tool.support.cluster.RetentionLimits;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
+import dev.shelfmark.tool.support.log.ExpiredOffsets;
+import dev.shelfmark.tool.support.log.RetentionLimits;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -202,7 +202,7 @@ public final class OrphanRules {
 
     private boolean isFull() {
         TopicInfo topic = Objects.requireNonNull(snapshot.topic().info());
-        return new Expiry(topic, snapshot.log(), snapshot.onDisk(), snapshot.now())
+        return new ExpiredOffsets(topic, snapshot.log(), snapshot.onDisk(), snapshot.now())
                 .isFull(snapshot.rows().all(), coverage.segments());
     }
 

@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.check.snapshot;
 
 import dev.shelfmark.store.Retention;
-import dev.shelfmark.tool.support.cluster.UploadProgress;
+import dev.shelfmark.tool.support.log.UploadProgress;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

@@ -10,11 +10,11 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.support.cluster.Actor;
-import dev.shelfmark.tool.support.cluster.Expiry;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
+import dev.shelfmark.tool.support.log.ExpiredOffsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -79,7 +79,8 @@ public record PartitionSnapshot(
         List<SegmentRecord> readable = coverage.segments().stream()
                 .filter(segment -> !lacksObjects(segment))
                 .toList();
-        long start = new Expiry(info, log, onDisk, now).firstRetained(rows.all(), readable, tiered.localStart());
+        long start =
+                new ExpiredOffsets(info, log, onDisk, now).firstRetained(rows.all(), readable, tiered.localStart());
         return new LogRange(start, log.leaderEpoch(), log.end());
     }
 

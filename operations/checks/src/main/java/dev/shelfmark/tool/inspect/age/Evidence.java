@@ -2,9 +2,9 @@ package dev.shelfmark.tool.inspect.age;
 
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.admin.ListedPartition;
-import dev.shelfmark.tool.support.cluster.UploadProgress;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.kafka.DatedOffset;
+import dev.shelfmark.tool.support.log.UploadProgress;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.LinkedHashSet;

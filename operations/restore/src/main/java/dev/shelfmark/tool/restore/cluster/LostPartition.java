@@ -4,8 +4,9 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.restore.files.Plan;
 import dev.shelfmark.tool.restore.files.SettingsBackup;
 import dev.shelfmark.tool.storage.reader.OffsetRange;
-import dev.shelfmark.tool.support.cluster.Expiry;
-import dev.shelfmark.tool.support.cluster.RetentionLimits;
+import dev.shelfmark.tool.support.log.CountedLog;
+import dev.shelfmark.tool.support.log.ExpiredOffsets;
+import dev.shelfmark.tool.support.log.RetentionLimits;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,7 +74,11 @@ record LostPartition(
 
     private static boolean retentionExplains(TieredLog tiered, Plan.Log log, Saved saved, Instant now) {
         if (log.segments() > 0) {
-            return ExpiredStart.isPlausible(tiered.lineage().segments(), saved.retention(), now);
+            // Kafka also counted the active segment, which was not tiered.
+            long activeBytes =
+                    tiered.lineage().last().map(SegmentRecord::sizeInBytes).orElse(0);
+            return CountedLog.withPlugin(tiered.lineage().segments(), 0, activeBytes)
+                    .explainsItsStart(saved.retention(), now);
         }
         // Without a segment to go by, we only know that the saved records are older than the backup.
         return log.end() <= saved.log().end() && saved.retention().hasExpired(saved.takenAtMs(), now);
@@ -82,8 +87,9 @@ record LostPartition(
     /** Kafka deletes a log from its start, so all lower offsets are gone too, even if their rows have been purged. */
     private static boolean wasDeletedByKafka(List<SegmentRecord> rows, long offset) {
         return rows.stream()
-                .anyMatch(row ->
-                        Expiry.isDeletedByBroker(row) && row.startOffset() <= offset && offset <= row.endOffset());
+                .anyMatch(row -> ExpiredOffsets.isDeletedByBroker(row)
+                        && row.startOffset() <= offset
+                        && offset <= row.endOffset());
     }
 
     /** Returns the start of the segments before {@code start} that {@code repair} has retired and Kafka has not deleted. */
@@ -92,7 +98,7 @@ record LostPartition(
             return start;
         }
         return rows.stream()
-                .filter(row -> row.finishedVersion() != 0 && !row.finished() && !Expiry.isDeletedByBroker(row))
+                .filter(row -> row.finishedVersion() != 0 && !row.finished() && !ExpiredOffsets.isDeletedByBroker(row))
                 .mapToLong(SegmentRecord::startOffset)
                 .reduce(start, Math::min);
     }

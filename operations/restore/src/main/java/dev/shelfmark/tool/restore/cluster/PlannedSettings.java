@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.restore.cluster;
 
 import dev.shelfmark.tool.restore.files.SettingsBackup;
-import dev.shelfmark.tool.support.cluster.RetentionLimits;
+import dev.shelfmark.tool.support.log.RetentionLimits;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

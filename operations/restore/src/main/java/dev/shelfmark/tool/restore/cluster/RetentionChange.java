@@ -1,8 +1,8 @@
 package dev.shelfmark.tool.restore.cluster;
 
 import dev.shelfmark.tool.restore.files.Plan;
-import dev.shelfmark.tool.support.cluster.RetentionLimits;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.log.RetentionLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -223,11 +223,17 @@ public final class RestoreFinishCommand extends ToolCommand {
                 .toList();
         List<RetentionChange> limiting =
                 changes.stream().filter(change -> !change.toSet().isEmpty()).toList();
-        ResumedRetention forecast = new ResumedRetention(
-                cluster, ready, target().store(), plan.clusterId(), context().now());
+        ResumedRetention resumed = new ResumedRetention(
+                ready,
+                target().store(),
+                limiting.stream()
+                        .flatMap(change -> change.topic().partitions().stream())
+                        .toList());
         List<LostRange> losses = new ArrayList<>();
         for (RetentionChange change : limiting) {
-            ResumedRetention.Expiry expiry = forecast.of(change);
+            cluster.showStep("reading " + change.topic().name());
+            ResumedRetention.Forecast expiry = resumed.of(
+                    change.topic().partitions(), change.limits(), context().now());
             report(change.topic().name() + ": " + Formats.some(change.toSet().entrySet()) + " " + expiry.describe());
             losses.addAll(expiry.losses());
         }

@@ -1,17 +1,37 @@
 package dev.shelfmark.tool.restore.finish;
 
+import static dev.shelfmark.tool.AuditFixture.finished;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.TextualId;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
-import dev.shelfmark.tool.support.cluster.RetentionLimits;
+import dev.shelfmark.tool.restore.files.Plan;
+import dev.shelfmark.tool.support.kafka.MemoryBrokers;
+import dev.shelfmark.tool.support.kafka.PartitionLog;
+import dev.shelfmark.tool.support.log.RetentionLimits;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.TreeMap;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class RetentionForecastTest {
     private static final long SEGMENT = 64 * 1024 * 1024;
+
+    private final Shell shell;
+    private final AuditFixture orders;
+
+    RetentionForecastTest(@TempDir Path directory) throws IOException {
+        shell = new Shell(directory);
+        shell.registered();
+        orders = AuditFixture.of(shell.store(), "orders", 0);
+    }
 
     @ParameterizedTest
     @CsvSource({
@@ -20,7 +40,7 @@ class RetentionForecastTest {
         "0, 0, 0, has no tiered segments to delete"
     })
     void theForecastNamesALowerBoundOnlyIfSomethingExpires(long segments, long bytes, long total, String text) {
-        assertThat(new ResumedRetention.Expiry(segments, bytes, total, List.of()).describe())
+        assertThat(new ResumedRetention.Forecast(segments, bytes, total, List.of()).describe())
                 .isEqualTo(text);
     }
 
@@ -28,13 +48,44 @@ class RetentionForecastTest {
     @ParameterizedTest
     @CsvSource({"300, 0, 1", "300, 1, 2", "200, 1, 1", "200, 2, 2"})
     void localSegmentsCountTowardsTheSizeUnlessTheyAreTieredToo(long localStart, int localSegments, int deleted) {
-        List<SegmentRecord> segments = List.of(
-                AuditFixture.finished(0, 0, 99),
-                AuditFixture.finished(0, 100, 199),
-                AuditFixture.finished(0, 200, 299));
+        orders.put(finished(0, 0, 99), finished(0, 100, 199), finished(0, 200, 299));
 
-        assertThat(ResumedRetention.expired(
-                        segments, localStart, localSegments * SEGMENT, new RetentionLimits(-1, 2 * SEGMENT), Shell.NOW))
-                .isEqualTo(segments.subList(0, deleted));
+        assertThat(forecast(localStart, localSegments, 2).segments()).isEqualTo(deleted);
+    }
+
+    @Test
+    void secondCopiesDoNotCountBecauseThePluginHidesThem() {
+        orders.put(finished(0, 0, 99), finished(0, 100, 199), finished(0, 100, 199), finished(0, 200, 299));
+
+        assertThat(forecast(300, 0, 3)).isEqualTo(new ResumedRetention.Forecast(0, 0, 4, List.of()));
+    }
+
+    @Test
+    void abandonedSegmentsDoNotCountEither() {
+        orders.put(finished(0, 0, 99), finished(0, 100, 199), finished(0, 200, 299), finished(1, 100, 199));
+        shell.brokers.epochEnds.put(0, 100L);
+
+        assertThat(forecast(200, 0, 2).losses()).isEmpty();
+    }
+
+    private ResumedRetention.Forecast forecast(long localStart, int localSegments, int limit) {
+        String topicId = TextualId.of(orders.key().topicId());
+        var id = new TopicIdPartition(Uuid.fromString(topicId), 0, "orders");
+        shell.brokers.putLog(
+                id,
+                new PartitionLog(
+                        id.topicPartition(),
+                        MemoryBrokers.tiered("orders"),
+                        1,
+                        0,
+                        localStart,
+                        500,
+                        500,
+                        localSegments * SEGMENT,
+                        0));
+        var log = new Plan.Log(0, 300, new TreeMap<>(), 0, 0, 0, 0);
+        var partitions = List.of(new Plan.Partition("orders", topicId, 0, List.of(1), log, -1));
+        return new ResumedRetention(shell.brokers, shell.store(), partitions)
+                .of(partitions, new RetentionLimits(-1, limit * SEGMENT), Shell.NOW);
     }
 }

@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
@@ -43,6 +44,10 @@ import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEndOffset;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResult;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -54,6 +59,7 @@ import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
 import org.apache.kafka.common.requests.ResponseHeader;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Answers Kafka's real admin client as broker 1 of a cluster would, and counts the requests. Every log
@@ -71,6 +77,15 @@ public final class BrokerStandIn implements AutoCloseable {
 
     /** The leader of each partition, by topic. */
     public final Map<String, List<Integer>> leaders = new ConcurrentHashMap<>();
+
+    /** The logs that differ from the usual one, which has only epoch 0 and does not name it. */
+    public final Map<TopicPartition, LogHistory> histories = new ConcurrentHashMap<>();
+
+    /** The error with which the broker answers questions about epochs. */
+    public volatile Errors epochError = Errors.NONE;
+
+    /** Another broker of the cluster, with metadata of its own. */
+    private volatile @Nullable MetadataResponseBroker other;
 
     /** The topics and groups that the client may not describe. */
     public final Set<String> hidden = ConcurrentHashMap.newKeySet();
@@ -133,6 +148,9 @@ public final class BrokerStandIn implements AutoCloseable {
 
     /** Creates a broker that sends its clients on to this host. */
     BrokerStandIn(String host) throws IOException {
+        answers.put(
+                ApiKeys.OFFSET_FOR_LEADER_EPOCH,
+                request -> epochEnds((OffsetForLeaderEpochRequestData) request.data()));
         advertised.setHost(host).setPort(server.getLocalPort());
         new Thread(this::accept).start();
     }
@@ -140,6 +158,13 @@ public final class BrokerStandIn implements AutoCloseable {
     /** Adds a fixed answer to another kind of request. Call this before the first client connects. */
     public void support(ApiKeys request, ApiMessage answer) {
         answers.put(request, unused -> answer);
+    }
+
+    /** Lists another stand-in as broker 3. Only requests that go to every broker are meant to reach it. */
+    public void listAlso(BrokerStandIn broker) {
+        other = broker.advertised.duplicate().setNodeId(3);
+        broker.advertised.setNodeId(3);
+        broker.other = advertised;
     }
 
     public String address() {
@@ -189,6 +214,9 @@ public final class BrokerStandIn implements AutoCloseable {
         if (leaders.values().stream().anyMatch(ofTopic -> ofTopic.contains(FROZEN))) {
             metadata.brokers().add(advertised.duplicate().setNodeId(FROZEN).setPort(frozen.getLocalPort()));
         }
+        if (other != null) {
+            metadata.brokers().add(other.duplicate());
+        }
         Collection<String> names = request.isAllTopics() ? leaders.keySet() : request.topics();
         names.stream()
                 .filter(name -> !(request.isAllTopics() && hidden.contains(name)))
@@ -226,18 +254,62 @@ public final class BrokerStandIn implements AutoCloseable {
                         .add(new ListOffsetsTopicResponse()
                                 .setName(topic.name())
                                 .setPartitions(topic.partitions().stream()
-                                        .map(asked ->
-                                                offset(asked.timestamp()).setPartitionIndex(asked.partitionIndex()))
+                                        .map(asked -> offset(
+                                                        new TopicPartition(topic.name(), asked.partitionIndex()),
+                                                        asked.timestamp())
+                                                .setPartitionIndex(asked.partitionIndex()))
                                         .toList())));
         return offsets;
     }
 
-    private ListOffsetsPartitionResponse offset(long timestamp) {
+    private ListOffsetsPartitionResponse offset(TopicPartition partition, long timestamp) {
         ListOffsetsPartitionResponse answer = new ListOffsetsPartitionResponse();
+        LogHistory history = histories.get(partition);
+        if (history != null) {
+            return timestamp == ListOffsetsRequest.LATEST_TIMESTAMP
+                    ? answer.setOffset(history.end())
+                            .setLeaderEpoch(history.leadersEpochs().lastKey())
+                    : answer.setOffset(history.start())
+                            .setLeaderEpoch(
+                                    history.isLate()
+                                            ? -1
+                                            : history.leadersEpochs().firstKey());
+        }
         if (timestamp != ListOffsetsRequest.LATEST_TIMESTAMP) {
             return answer.setOffset(START);
         }
-        return withholdsEnds ? answer.setErrorCode(Errors.OFFSET_NOT_AVAILABLE.code()) : answer.setOffset(END);
+        return withholdsEnds
+                ? answer.setErrorCode(Errors.OFFSET_NOT_AVAILABLE.code())
+                : answer.setOffset(END).setLeaderEpoch(0);
+    }
+
+    private ApiMessage epochEnds(OffsetForLeaderEpochRequestData request) {
+        OffsetForLeaderEpochResponseData response = new OffsetForLeaderEpochResponseData();
+        request.topics()
+                .forEach(topic -> response.topics()
+                        .add(new OffsetForLeaderTopicResult()
+                                .setTopic(topic.topic())
+                                .setPartitions(topic.partitions().stream()
+                                        .map(asked -> epochEnd(
+                                                        new TopicPartition(topic.topic(), asked.partition()),
+                                                        asked.leaderEpoch())
+                                                .setPartition(asked.partition())
+                                                .setErrorCode(epochError.code()))
+                                        .toList())));
+        return response;
+    }
+
+    /** A leader names the last epoch that it knows up to the requested one, and the start of the next one. */
+    private EpochEndOffset epochEnd(TopicPartition partition, int epoch) {
+        LogHistory history = histories.get(partition);
+        if (history == null) {
+            return new EpochEndOffset().setLeaderEpoch(0).setEndOffset(END);
+        }
+        Map.Entry<Integer, Long> next = history.leadersEpochs().higherEntry(epoch);
+        return new EpochEndOffset()
+                .setLeaderEpoch(
+                        Objects.requireNonNullElse(history.leadersEpochs().floorKey(epoch), epoch))
+                .setEndOffset(next == null ? history.end() : next.getValue());
     }
 
     private ApiMessage groups() {

@@ -1,4 +1,4 @@
-package dev.shelfmark.tool.support.cluster;
+package dev.shelfmark.tool.support.log;
 
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 
@@ -8,6 +8,8 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
+import dev.shelfmark.tool.support.cluster.Actor;
+import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
@@ -18,10 +20,10 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -39,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * @param log the log's offsets, as the leader reports them
  * @param onDisk the leader's local log, or null if it is unknown, in which case size-based retention is not considered
  */
-public record Expiry(
+public record ExpiredOffsets(
         TopicInfo topic, LogRange log, @Nullable PartitionLog onDisk, Instant now) {
 
     /**
@@ -54,13 +56,14 @@ public record Expiry(
         if (limit <= log.start()) {
             return log.start();
         }
-        NavigableMap<Integer, Long> epochStarts = epochStarts(rows, readable);
-        if (isFullWith(inLineage(readable, epochStarts))) {
+        Predicate<SegmentRecord> isInLog = isInLog(rows, readable);
+        if (isFullWith(readable.stream().filter(isInLog).toList())) {
             return limit;
         }
         // Ignore failed uploads, whose deletion says nothing about retention.
-        List<SegmentRecord> uploaded = inLineage(rows, epochStarts).stream()
-                .filter(row -> row.finishedVersion() != 0)
+        List<SegmentRecord> uploaded = rows.stream()
+                .filter(isInLog.and(row -> row.finishedVersion() != 0))
+                .sorted(Comparator.comparingLong(SegmentRecord::startOffset))
                 .toList();
         return Math.min(limit, afterOldSegments(afterDeletedSegments(uploaded), uploaded));
     }
@@ -73,30 +76,15 @@ public record Expiry(
                 .orElse(Long.MAX_VALUE);
     }
 
-    /** Returns the lowest offset that each leader epoch is known to have. */
-    private NavigableMap<Integer, Long> epochStarts(Collection<SegmentRecord> rows, Collection<SegmentRecord> more) {
-        NavigableMap<Integer, Long> starts = new TreeMap<>(Map.of(log.leaderEpoch(), log.start()));
-        for (Collection<SegmentRecord> segments : List.of(rows, more)) {
-            for (SegmentRecord segment : segments) {
-                segment.leaderEpochs().toMap().forEach((epoch, start) -> starts.merge(epoch, start, Math::min));
-            }
-        }
-        return starts;
-    }
-
-    /** Sorts segments by start offset, leaving out those that an unclean election has truncated from this log. */
-    private static List<SegmentRecord> inLineage(
-            Collection<SegmentRecord> segments, NavigableMap<Integer, Long> epochStarts) {
-        return segments.stream()
-                .filter(segment -> epochStarts.tailMap(segment.leaderEpochs().lastEpoch(), false).values().stream()
-                        .allMatch(start -> start > segment.endOffset()))
-                .sorted(Comparator.comparingLong(SegmentRecord::startOffset))
-                .toList();
+    private Predicate<SegmentRecord> isInLog(Collection<SegmentRecord> rows, Collection<SegmentRecord> more) {
+        return LeaderLog.seemsAbandoned(
+                        Stream.concat(rows.stream(), more.stream()), Map.of(log.leaderEpoch(), log.start()))
+                .negate();
     }
 
     /** Whether the log reaches {@code retention.bytes}, so that retention would delete everything before its start. */
     public boolean isFull(Collection<SegmentRecord> rows, Collection<SegmentRecord> readable) {
-        return isFullWith(inLineage(readable, epochStarts(rows, readable)));
+        return isFullWith(readable.stream().filter(isInLog(rows, readable)).toList());
     }
 
     /** Whether a broker has at least begun to delete a segment whose upload had finished. */
@@ -109,15 +97,13 @@ public record Expiry(
         if (onDisk == null || onDisk.bytes() < 0) {
             return false;
         }
-        long bytes = onDisk.bytes();
-        long next = log.start();
-        for (SegmentRecord segment : readable) {
-            if (segment.startOffset() >= next && segment.endOffset() < onDisk.localStart()) {
-                bytes += segment.sizeInBytes();
-                next = segment.endOffset() + 1;
-            }
-        }
-        return RetentionLimits.of(topic).isReachedBy(bytes);
+        // This verdict explains a loss away, so we count no segment that the disk has in part.
+        List<SegmentRecord> remoteOnly = readable.stream()
+                .filter(segment -> segment.endOffset() < onDisk.localStart())
+                .toList();
+        return RetentionLimits.of(topic)
+                .isReachedBy(CountedLog.withPlugin(remoteOnly, log.start(), onDisk.bytes())
+                        .bytes());
     }
 
     /**
@@ -179,7 +165,7 @@ public record Expiry(
             long start = gap.start();
             if (topic != null && log != null && gap.position() != Coverage.Position.LOCAL && start <= log.start()) {
                 PartitionKey key = KafkaMapping.key(brokers.clusterId(), id);
-                start = new Expiry(topic, log, onDisk.get(id), now).firstRetained(listing, key, gap.end());
+                start = new ExpiredOffsets(topic, log, onDisk.get(id), now).firstRetained(listing, key, gap.end());
             }
             if (start < gap.end()) {
                 left.add(new Coverage.Gap(id, start, gap.end(), gap.position()));

@@ -1,6 +1,5 @@
-package dev.shelfmark.tool.support.cluster;
+package dev.shelfmark.tool.support.log;
 
-import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.time.Instant;
 
@@ -19,10 +18,11 @@ public record RetentionLimits(long ms, long bytes) {
     /**
      * Returns whether Kafka would delete a log's oldest segment.
      *
+     * @param newestMs the newest timestamp in that segment
      * @param bytesWithout the size of the log without that segment
      */
-    public boolean deletes(SegmentRecord oldest, long bytesWithout, Instant now) {
-        return isReachedBy(bytesWithout) || hasExpired(oldest.maxTimestampMs(), now);
+    public boolean deletes(long newestMs, long bytesWithout, Instant now) {
+        return isReachedBy(bytesWithout) || hasExpired(newestMs, now);
     }
 
     /** Whether a log of this size is large enough for Kafka to delete every segment that precedes it. */

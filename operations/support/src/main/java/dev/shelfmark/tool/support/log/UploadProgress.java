@@ -1,4 +1,4 @@
-package dev.shelfmark.tool.support.cluster;
+package dev.shelfmark.tool.support.log;
 
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
@@ -383,15 +383,7 @@ public final class UploadProgress {
 
     /** The bytes that only the brokers have, or -1 if that is not known. */
     public long waitingBytes() {
-        if (log == null || log.bytes() < 0 || log.localStart() < 0 || !hasLocalRows) {
-            return -1;
-        }
-        long localStart = log.localStart();
-        long tieredLocalBytes = tiered.stream()
-                .filter(row -> row.endOffset() >= localStart)
-                .mapToLong(SegmentRecord::sizeInBytes)
-                .sum();
-        return Math.max(0, log.bytes() - tieredLocalBytes);
+        return hasLocalRows ? CountedLog.untieredBytes(tiered, log) : -1;
     }
 
     /** The last attempt to upload the records that wait, or null. */

@@ -1,4 +1,4 @@
-package dev.shelfmark.tool.support.cluster;
+package dev.shelfmark.tool.support.log;
 
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
@@ -10,12 +10,12 @@ import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
-import dev.shelfmark.tool.support.cluster.UploadProgress.Cause;
-import dev.shelfmark.tool.support.cluster.UploadProgress.FirstWaiting;
-import dev.shelfmark.tool.support.cluster.UploadProgress.Stall;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
+import dev.shelfmark.tool.support.log.UploadProgress.Cause;
+import dev.shelfmark.tool.support.log.UploadProgress.FirstWaiting;
+import dev.shelfmark.tool.support.log.UploadProgress.Stall;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
