@@ -88,7 +88,7 @@ record CatalogueStatus(
         List<Statement> statements = new ArrayList<>();
         byCause.forEach((cause, partitions) -> {
             String text = name(partitions) + ", because " + cause
-                    + ". Uploads, remote deletions and reads of tiered data are paused there. Rows may be"
+                    + ". Uploads and remote deletions are paused there, and tiered reads can fail. Rows may be"
                     + " missing, so the remote figures below may be too low.";
             Statement statement = Statement.ofFinding(Subject.CATALOGUE, FindingType.QUARANTINED, text, next);
             statements.add(statement.about(partitions, statement.text()));

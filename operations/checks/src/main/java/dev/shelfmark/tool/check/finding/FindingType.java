@@ -36,8 +36,8 @@ public enum FindingType {
                     + " outage of a few seconds.",
             NextSteps.asSentence(NextSteps.FOR_UNFINISHED_ROLLBACK)),
     QUARANTINED(
-            "A partition is quarantined, so brokers have paused its uploads, remote deletions and"
-                    + " reads of tiered data. Other partitions are not affected.",
+            "A partition is quarantined, so brokers have paused its uploads and remote deletions,"
+                    + " and reads of its tiered data can fail. Other partitions are not affected.",
             NextSteps.asSentence(NextSteps.FOR_QUARANTINE)),
     DAMAGED_ROW(
             "A segment's row is unreadable or contradicts the segment, so lookups in its" + " partition may fail.",
