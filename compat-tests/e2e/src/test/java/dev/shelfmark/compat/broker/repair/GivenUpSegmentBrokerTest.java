@@ -101,6 +101,25 @@ class GivenUpSegmentBrokerTest {
     }
 
     @Test
+    void aRollbackStopsUntilTheGroupHasReadPastTheGap() throws IOException {
+        try (Site site = new Site();
+                Group lagging = site.group("lagging", 10, Map.of())) {
+            SegmentRecord lost = site.lose(MARKER);
+            site.shelfmark(site.apply, 0);
+            String rollback = "rollback --metadata-topic-partitions 50 --accept-missing-offsets "
+                    + (lost.endOffset() - lost.startOffset() + 1);
+
+            assertThat(site.shelfmark(rollback + " --yes", 1))
+                    .contains("must read up to offset " + (lost.endOffset() + 1), "Let lagging read");
+            site.shelfmark(rollback + " --dry-run --accept-skipping lagging", 0);
+
+            lagging.readUpTo(site.end());
+            lagging.start().commitSync();
+            site.shelfmark(rollback + " --dry-run", 0);
+        }
+    }
+
+    @Test
     void aLastSegmentIsGivenUpAfterAForcedUpload() throws IOException {
         try (Site site = new Site();
                 Group lagging = site.group("lagging", 10, Map.of());
