@@ -34,6 +34,7 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -252,6 +253,7 @@ final class BackupChoiceTest {
         return IntStream.range(0, Integer.getInteger("backup.seeds", 12));
     }
 
+    @Tag("integration")
     @ParameterizedTest
     @MethodSource("seeds")
     void aRestoreUsesARunFromBeforeTheLossOrStops(int seed) {
