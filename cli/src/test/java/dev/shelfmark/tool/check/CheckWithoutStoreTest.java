@@ -85,6 +85,16 @@ final class CheckWithoutStoreTest extends TieredCluster {
     }
 
     @Test
+    void kafkasOwnManagerPassesNoGapSoTheGroupsMustBeMoved() {
+        tier(0);
+        tier(200);
+        localStart(300);
+
+        assertThat(checkTopic("").exits(1).err())
+                .contains("skip ahead or keep starting over", SKIP + " --to-offset 200");
+    }
+
+    @Test
     void stalledUploadsAndLeakedObjectsBecomeMetrics() throws IOException {
         shell.topic(orders.key().topicId(), TOPIC, Duration.ofDays(90).toMillis());
         upload(segment(0, 99));

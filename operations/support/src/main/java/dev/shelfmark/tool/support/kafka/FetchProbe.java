@@ -1,24 +1,17 @@
 package dev.shelfmark.tool.support.kafka;
 
-import dev.shelfmark.errors.Causes;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.kafka.clients.ClientRequest;
-import org.apache.kafka.clients.NetworkClient;
-import org.apache.kafka.clients.NetworkClientUtils;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
-import org.apache.kafka.common.utils.Time;
 
 /**
  * What a leader answers to a consumer that asks for one offset. Kafka's consumer hides a failed remote read and retries
@@ -66,31 +59,21 @@ public record FetchProbe(Result result, long firstOffset, String detail) {
             return new FetchProbe(Result.UNKNOWN, "the partition has no leader");
         }
         Node node = leader.get();
-        try (Metrics metrics = new Metrics();
-                NetworkClient client = connection.networkClient(List.of(node), metrics, TIMEOUT)) {
-            if (NetworkClientUtils.awaitReady(client, node, Time.SYSTEM, TIMEOUT.toMillis())) {
-                for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-                    Optional<FetchProbe> answer = interpret(fetch(client, node, partition, offset), offset);
-                    if (answer.isPresent()) {
-                        return answer.get();
-                    }
-                }
-            }
-            return new FetchProbe(Result.UNKNOWN, "broker " + node.id() + " has not answered in time");
-        } catch (IOException e) {
-            return new FetchProbe(Result.UNKNOWN, "broker " + node.id() + " failed: " + Causes.describeRoot(e));
-        }
-    }
-
-    private static FetchResponse fetch(NetworkClient client, Node node, TopicIdPartition partition, long offset)
-            throws IOException {
         // A leader always returns the first batch, even if it exceeds the limit of one byte.
         var wanted = new FetchRequest.PartitionData(partition.topicId(), offset, -1, 1, Optional.empty());
         FetchRequest.Builder fetch = FetchRequest.Builder.forConsumer(
                 ApiKeys.FETCH.latestVersion(false), FETCH_WAIT_MS, 1, Map.of(partition.topicPartition(), wanted));
-        ClientRequest request = client.newClientRequest(node.idString(), fetch, Time.SYSTEM.milliseconds(), true);
-        return (FetchResponse)
-                NetworkClientUtils.sendAndReceive(client, request, Time.SYSTEM).responseBody();
+        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+            if (!(DirectRequests.send(connection, Map.of(node, fetch), TIMEOUT).get(node.id())
+                    instanceof FetchResponse response)) {
+                break;
+            }
+            Optional<FetchProbe> answer = interpret(response, offset);
+            if (answer.isPresent()) {
+                return answer.get();
+            }
+        }
+        return new FetchProbe(Result.UNKNOWN, "broker " + node.id() + " has not answered in time");
     }
 
     /** A leader returns at least one whole batch, or nothing. */
