@@ -40,7 +40,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicIdPartition;
@@ -313,13 +312,12 @@ public final class TrialImport implements AutoCloseable {
     public List<Obstacle> missingOffsets() {
         Set<TopicIdPartition> leaderless = run.kafka.leaderlessTieredPartitions();
         TolerantLeaders leaders = new TolerantLeaders(run.kafka);
-        Predicate<TopicIdPartition> answers =
-                id -> !leaderless.contains(id) && !leaders.isUnanswered(id.topicPartition());
-        askForAllOffsets(leaders, answers);
-        List<Coverage.Gap> gaps = findGaps(leaders, answers);
-
-        // A topic that has been deleted meanwhile gives no answers either.
-        Set<TopicPartition> existing = namesOf(run.kafka.tieredPartitions());
+        List<Coverage.Gap> gaps = MissingOffsets.find(run, this::catchUp, leaders);
+        // A migration also needs the ends of the logs that have no gap. A deleted topic gives no answers either.
+        Set<TopicPartition> existing = Sets.difference(run.kafka.tieredPartitions(), leaderless).stream()
+                .map(TopicIdPartition::topicPartition)
+                .collect(Collectors.toSet());
+        leaders.ranges(existing);
         List<Obstacle> obstacles = new ArrayList<>();
         for (String why : leaders.explain(existing::contains)) {
             obstacles.add(Obstacle.error(
@@ -331,30 +329,6 @@ public final class TrialImport implements AutoCloseable {
             obstacles.add(obstacleOf(gaps));
         }
         return obstacles;
-    }
-
-    /** The search asks strictly, so if another leader falls silent meanwhile, we search again without its partitions. */
-    private List<Coverage.Gap> findGaps(TolerantLeaders leaders, Predicate<TopicIdPartition> answers) {
-        try {
-            return MissingOffsets.find(run, this::catchUp, answers);
-        } catch (CommandException e) {
-            Set<TopicPartition> before = leaders.unanswered();
-            askForAllOffsets(leaders, answers);
-            if (leaders.unanswered().equals(before)) {
-                throw e;
-            }
-            return findGaps(leaders, answers);
-        }
-    }
-
-    private void askForAllOffsets(TolerantLeaders leaders, Predicate<TopicIdPartition> wanted) {
-        Set<TopicIdPartition> partitions = Set.copyOf(Sets.filter(run.kafka.tieredPartitions(), wanted::test));
-        leaders.tiered(partitions);
-        leaders.ranges(namesOf(partitions));
-    }
-
-    private static Set<TopicPartition> namesOf(Set<TopicIdPartition> partitions) {
-        return partitions.stream().map(TopicIdPartition::topicPartition).collect(Collectors.toSet());
     }
 
     private static Obstacle obstacleOf(List<Coverage.Gap> gaps) {

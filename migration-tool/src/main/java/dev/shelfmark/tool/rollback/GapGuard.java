@@ -34,7 +34,7 @@ record GapGuard(Migration run, SkipOption option) {
         Map<TopicIdPartition, TieredOffsets> tiered = run.kafka.tieredOffsets(each -> !leaderless.contains(each));
         // Catch up after asking, or a new upload would look like a gap.
         topic.catchUp();
-        requirePassed(Coverage.gaps(run.kafka, topic.store(), tiered));
+        requirePassed(Coverage.gaps(run.kafka, run.clusterId, topic.store(), tiered));
     }
 
     /** Returns the refusal of {@link #requirePassed()}, for a dry run. */

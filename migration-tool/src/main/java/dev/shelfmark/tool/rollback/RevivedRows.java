@@ -37,10 +37,8 @@ final class RevivedRows {
     RevivedRows(Migration run, CountedSegments counted, List<TopicIdPartition> limited) {
         this.run = run;
         this.counted = counted;
-        this.logs = limited.isEmpty()
-                ? Map.of()
-                : run.kafka.logRanges(
-                        limited.stream().map(TopicIdPartition::topicPartition).collect(Collectors.toSet()));
+        this.logs = run.kafka.logRanges(
+                limited.stream().map(TopicIdPartition::topicPartition).collect(Collectors.toSet()));
     }
 
     void add(TopicIdPartition partition, List<SegmentRecord> segments) {

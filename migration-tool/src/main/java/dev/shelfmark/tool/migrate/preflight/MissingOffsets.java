@@ -13,7 +13,9 @@ import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.tool.migrate.shared.Obstacles;
 import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.failure.CommandException;
-import dev.shelfmark.tool.support.kafka.ClusterLayout;
+import dev.shelfmark.tool.support.kafka.Answer;
+import dev.shelfmark.tool.support.kafka.Assignment;
+import dev.shelfmark.tool.support.kafka.Leaders;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
@@ -27,7 +29,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
@@ -48,18 +49,18 @@ public final class MissingOffsets {
      *     missing both before and after it runs
      */
     static List<Coverage.Gap> find(Migration run, Runnable catchUp) {
-        return find(run, catchUp, all -> true);
+        return find(run, catchUp, run.kafka);
     }
 
-    /** Like {@link #find(Migration, Runnable)}, but only in the wanted partitions, whose leaders must all answer. */
-    public static List<Coverage.Gap> find(Migration run, Runnable catchUp, Predicate<TopicIdPartition> wanted) {
+    /** Like {@link #find(Migration, Runnable)}, but leaves out the partitions that these leaders go on without. */
+    public static List<Coverage.Gap> find(Migration run, Runnable catchUp, Leaders leaders) {
         Map<TopicIdPartition, Long> lastMissing = new HashMap<>();
-        gaps(run, wanted).forEach(gap -> lastMissing.merge(gap.partition(), gap.last(), Math::max));
+        gaps(run, leaders).forEach(gap -> lastMissing.merge(gap.partition(), gap.last(), Math::max));
         if (lastMissing.isEmpty()) {
             return List.of();
         }
         catchUp.run();
-        return gaps(run, wanted).stream()
+        return gaps(run, leaders).stream()
                 .filter(gap -> gap.start() <= lastMissing.getOrDefault(gap.partition(), -1L))
                 .toList();
     }
@@ -68,8 +69,8 @@ public final class MissingOffsets {
      * A leader that does not copy knows no tiered offset. When it begins to copy, it takes the partition's highest
      * offset for tiered, so that offset counts too.
      */
-    private static List<Coverage.Gap> gaps(Migration run, Predicate<TopicIdPartition> wanted) {
-        Map<TopicIdPartition, TieredOffsets> tiered = new HashMap<>(run.kafka.tieredOffsets(wanted));
+    private static List<Coverage.Gap> gaps(Migration run, Leaders leaders) {
+        Map<TopicIdPartition, TieredOffsets> tiered = Answer.onlyKnown(leaders.tiered(run.kafka.tieredPartitions()));
         Map<PartitionKey, TopicIdPartition> unknown = new HashMap<>();
         tiered.forEach((partition, offsets) -> {
             if (offsets.latestTiered() < 0) {
@@ -82,14 +83,14 @@ public final class MissingOffsets {
         unknown.keySet().retainAll(summaries.keySet());
         Set<TopicPartition> names =
                 unknown.values().stream().map(TopicIdPartition::topicPartition).collect(Collectors.toSet());
-        Map<TopicPartition, LogRange> logs = names.isEmpty() ? Map.of() : run.kafka.logRanges(names);
+        Map<TopicPartition, LogRange> logs = Answer.onlyKnown(leaders.ranges(names));
         unknown.forEach((key, partition) -> tiered.computeIfPresent(
                 partition,
                 (same, offsets) -> Coverage.expectedBy(
                         offsets,
                         Objects.requireNonNull(summaries.get(key)),
                         logs.getOrDefault(partition.topicPartition(), LogRange.UNKNOWN))));
-        return Coverage.gaps(run.kafka, run.store, tiered);
+        return Coverage.gaps(leaders, run.clusterId, run.store, tiered);
     }
 
     /** Describes missing offsets in a few words. */
@@ -236,12 +237,10 @@ public final class MissingOffsets {
     private static boolean followersHaveAsMuch(Migration run, String topic) {
         Collection<PartitionLog> leaders = run.kafka.logs(Set.of(topic)).values();
         Map<TopicPartition, Map<Integer, Long>> sizes = run.kafka.replicaSizes(topic);
-        Map<Integer, List<Integer>> replicas = run.kafka.layout().topics().stream()
-                .filter(each -> each.name().equals(topic))
-                .flatMap(each -> each.partitions().stream())
-                .collect(Collectors.toMap(ClusterLayout.Partition::number, ClusterLayout.Partition::replicas));
+        Map<TopicPartition, Assignment> assignments = run.kafka.replicas().assignments(Set.of(topic));
         return leaders.stream().allMatch(log -> {
-            List<Integer> assigned = replicas.getOrDefault(log.partition().partition(), List.of());
+            Assignment assignment = assignments.get(log.partition());
+            List<Integer> assigned = assignment == null ? List.of() : assignment.replicas();
             // A replica that is out of sync or does not answer has no size, and may have anything.
             long asLarge = sizes.getOrDefault(log.partition(), Map.of()).values().stream()
                     .filter(size -> log.bytes() >= 0 && size >= log.bytes())

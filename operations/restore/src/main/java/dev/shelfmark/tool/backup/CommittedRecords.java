@@ -3,8 +3,8 @@ package dev.shelfmark.tool.backup;
 import com.google.common.collect.Maps;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.tool.support.console.Messages;
-import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.KafkaClients;
+import dev.shelfmark.tool.support.kafka.LogScan;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -16,7 +16,6 @@ import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.TimeoutException;
 
 /** Reads a small topic as a consumer with {@code isolation.level=read_committed} does. */
 public record CommittedRecords(KafkaClients kafka, String topic) {
@@ -60,20 +59,11 @@ public record CommittedRecords(KafkaClients kafka, String topic) {
             TopicPartition partition,
             Consumer<ConsumerRecord<byte[], byte[]>> action) {
         Set<TopicPartition> only = Set.of(partition);
-        consumer.assign(only);
-        consumer.seekToBeginning(only);
+        long start = Collections.min(consumer.beginningOffsets(only).values());
         long end = Collections.max(consumer.endOffsets(only).values());
-        while (consumer.position(partition) < end) {
-            long before = consumer.position(partition);
-            Deadline.in(SILENCE).await(() -> {
-                consumer.poll(POLL).forEach(action);
-                return consumer.position(partition) > before;
-            });
-            if (consumer.position(partition) == before) {
-                throw CommandException.kafka(
-                        "the brokers returned no records of " + partition + " from offset " + before + "; try again",
-                        new TimeoutException());
-            }
-        }
+        LogScan.read(consumer, partition, start, end, SILENCE, (records, position) -> {
+            records.forEach(action);
+            return true;
+        });
     }
 }

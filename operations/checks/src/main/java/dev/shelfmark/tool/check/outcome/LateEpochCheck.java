@@ -7,9 +7,7 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
-import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.Leaders;
-import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,7 +15,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,16 +34,18 @@ public final class LateEpochCheck {
      * @param segmentsStart where the finished segments begin. Other rules report a log that starts before them
      * @param epochsStart where the leader epochs of those segments begin
      */
-    private record Suspect(
-            Finding.Place place, PartitionLog log, LogRange range, long segmentsStart, long epochsStart) {
+    private record Suspect(Finding.Place place, long start, long localStart, long segmentsStart, long epochsStart) {
 
         boolean lacksEpoch() {
-            long first = Math.max(range.start(), segmentsStart);
-            return first < log.localStart() && first < epochsStart;
+            long first = Math.max(start, segmentsStart);
+            return first < localStart && first < epochsStart;
         }
 
-        Suspect with(PartitionLog newLog, LogRange newRange) {
-            return new Suspect(place, newLog, newRange, segmentsStart, epochsStart);
+        /** If the leader has stopped answering, its last answer stands. */
+        Suspect with(PartitionLog log) {
+            return log.whyIncomplete().isPresent()
+                    ? this
+                    : new Suspect(place, log.start(), log.localStart(), segmentsStart, epochsStart);
         }
     }
 
@@ -72,7 +71,8 @@ public final class LateEpochCheck {
                 epochsStart = Math.min(epochsStart, row.leaderEpochs().startOffset(0));
             }
         }
-        Suspect suspect = new Suspect(snapshot.place(), log, snapshot.log(), segmentsStart, epochsStart);
+        Suspect suspect =
+                new Suspect(snapshot.place(), snapshot.log().start(), log.localStart(), segmentsStart, epochsStart);
         if (!suspect.lacksEpoch()) {
             return Backlog.NONE;
         }
@@ -93,7 +93,6 @@ public final class LateEpochCheck {
         return suspects.values().stream().map(LateEpochCheck::finding).toList();
     }
 
-    /** If a leader has stopped answering, its last answer stands. */
     private void askAgain() {
         if (leaders == null || suspects.isEmpty()) {
             return;
@@ -101,16 +100,12 @@ public final class LateEpochCheck {
         Map<TopicIdPartition, PartitionLog> logs = leaders.logs(
                 suspects.keySet().stream().map(TopicIdPartition::topic).collect(Collectors.toSet()));
         suspects.keySet().retainAll(logs.keySet());
-        Map<TopicPartition, Answer<LogRange>> ranges = leaders.ranges(
-                suspects.keySet().stream().map(TopicIdPartition::topicPartition).collect(Collectors.toSet()));
-        suspects.replaceAll((id, suspect) -> Objects.requireNonNull(ranges.get(id.topicPartition()))
-                .map(range -> suspect.with(Objects.requireNonNull(logs.get(id)), range))
-                .orElse(suspect));
-        suspects.values().removeIf(suspect -> !suspect.lacksEpoch() || suspect.range.start() < suspect.segmentsStart);
+        suspects.replaceAll((id, suspect) -> suspect.with(Objects.requireNonNull(logs.get(id))));
+        suspects.values().removeIf(suspect -> !suspect.lacksEpoch() || suspect.start < suspect.segmentsStart);
     }
 
     private static Finding finding(Suspect suspect) {
-        long start = suspect.range.start();
+        long start = suspect.start;
         String detail = "the first segment has no leader epoch for the log start offset " + start
                 + ", so consumers from the beginning get no records. Its epochs begin at offset " + suspect.epochsStart;
         return Finding.of(FindingCause.UNREADABLE_TOPIC, suspect.place, detail)

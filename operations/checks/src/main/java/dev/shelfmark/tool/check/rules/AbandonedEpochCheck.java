@@ -8,9 +8,9 @@ import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
 import dev.shelfmark.tool.check.snapshot.Sources;
+import dev.shelfmark.tool.check.snapshot.Topics;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Answer;
-import dev.shelfmark.tool.support.kafka.TopicStatus;
 import dev.shelfmark.tool.support.log.LeaderLog;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,7 +24,6 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
 
 /**
  * Finds offsets that exist only in the segments of an abandoned leader epoch.
@@ -51,11 +50,12 @@ public final class AbandonedEpochCheck {
             Finding.Place place, TopicPartition partition, int epoch, long end, boolean isFollowed) {}
 
     private final Sources sources;
-
+    private final Topics topics;
     private final List<UnprovedEnd> doubts = new ArrayList<>();
 
     /** Creates a check for sources that have brokers. */
-    public AbandonedEpochCheck(Sources sources) {
+    public AbandonedEpochCheck(Sources sources, Topics topics) {
+        this.topics = topics;
         this.sources = sources;
     }
 
@@ -84,7 +84,6 @@ public final class AbandonedEpochCheck {
         long laterRecordsStart = Objects.requireNonNull(snapshot.tiered()).localStart();
         long localStart = laterRecordsStart;
         boolean isFollowed = false;
-
         for (Map.Entry<Integer, Long> epoch : ends.descendingMap().entrySet()) {
             long end = Math.min(epoch.getValue(), laterRecordsStart);
             if (!provedEnds.contains(epoch.getKey()) && end > snapshot.log().start()) {
@@ -106,19 +105,13 @@ public final class AbandonedEpochCheck {
                 Answer.required(LeaderLog.ACTION, Maps.filterKeys(answers, name -> !sources.isUnanswered(name)));
         for (UnprovedEnd doubt : doubts) {
             LeaderLog log = logs.get(doubt.partition());
-            if (log != null && log.endsBefore(doubt.epoch(), doubt.end()) && isSameTopic(doubt)) {
+            // We have asked by name, which a new topic may have taken since the rows were read.
+            if (log != null
+                    && log.endsBefore(doubt.epoch(), doubt.end())
+                    && !topics.wasDeletedSince(doubt.place().key().topicId())) {
                 found.accept(List.of(gap(doubt, log)));
             }
         }
-    }
-
-    /** We have asked by name, which a new topic may have taken since the rows were read. */
-    private boolean isSameTopic(UnprovedEnd doubt) {
-        Uuid id = Uuid.fromString(doubt.place().topicId());
-        return Objects.requireNonNull(sources.brokers())
-                        .topicStatus(id, doubt.partition().topic())
-                        .presence()
-                != TopicStatus.Presence.GONE;
     }
 
     private static Finding gap(UnprovedEnd doubt, LeaderLog log) {

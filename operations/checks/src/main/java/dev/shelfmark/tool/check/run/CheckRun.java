@@ -117,7 +117,7 @@ public final class CheckRun {
         this.outcomes = outcomes;
         this.epochs = outcomes == null || sources.brokers() == null || checker.options().quick
                 ? null
-                : new AbandonedEpochCheck(sources);
+                : new AbandonedEpochCheck(sources, topics);
     }
 
     /** Checks each partition, and passes its findings to the consumer, ordered by cause. */

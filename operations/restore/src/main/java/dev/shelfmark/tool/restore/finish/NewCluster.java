@@ -92,9 +92,7 @@ record NewCluster(KafkaClients kafka, Duration timeout, ProgressDisplay progress
      * @param request receives its time limit in milliseconds
      */
     <T> T callLeaders(String action, Collection<TopicPartition> partitions, IntFunction<Future<T>> request) {
-        return call(
-                action,
-                () -> request.apply(kafka.awaitLeaders(action, partitions).timeoutMs()));
+        return call(action, () -> request.apply(kafka.awaitLeaders(partitions)));
     }
 
     List<Integer> runningBrokers() {

@@ -12,7 +12,9 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.tool.support.groups.LostRange;
 import dev.shelfmark.tool.support.groups.Remedy;
+import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.Leaders;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import java.util.ArrayList;
@@ -78,21 +80,21 @@ public final class Coverage {
 
     /** Finds the gaps in the wanted partitions, each of which must have a leader. */
     public static List<Gap> gaps(Brokers brokers, CatalogueStore store, Predicate<TopicIdPartition> wanted) {
-        return gaps(brokers, store, brokers.tieredOffsets(wanted));
+        return gaps(brokers, brokers.clusterId(), store, brokers.tieredOffsets(wanted));
     }
 
-    /** Finds the gaps, given the offsets that the leaders have just reported. */
-    public static List<Gap> gaps(Brokers brokers, CatalogueStore store, Map<TopicIdPartition, TieredOffsets> tiered) {
+    /** Finds the gaps, given the offsets that the leaders have just reported. A log that is unknown has none. */
+    public static List<Gap> gaps(
+            Leaders leaders, String clusterId, CatalogueStore store, Map<TopicIdPartition, TieredOffsets> tiered) {
         SegmentCatalogue catalogue =
                 new SegmentCatalogue(store, CatalogueSettings.defaults(), CatalogueListener.NONE, unused -> {});
 
-        String clusterId = brokers.clusterId();
         // Act as the leader, so that the catalogue loads the partitions in bulk. We only need each partition once, so
         // we release it after listing it, to make room for the next ones.
         catalogue.onBecomeLeader(tiered.keySet().stream()
                 .map(partition -> KafkaMapping.key(clusterId, partition))
                 .collect(Collectors.toCollection(LinkedHashSet::new)));
-        return find(brokers, tiered, key -> {
+        return find(leaders, clusterId, tiered, key -> {
             Iterator<SegmentRecord> segments = catalogue.list(key, Function.identity());
             catalogue.onStopPartitions(Set.of(key));
             return segments;
@@ -101,14 +103,13 @@ public final class Coverage {
 
     /** Returns all offsets that brokers consider tiered, as the gaps that an empty catalogue would have. */
     public static List<Gap> allTiered(Brokers brokers) {
-        return find(brokers, brokers.tieredOffsets(all -> true), key -> Collections.emptyIterator());
+        return find(
+                brokers, brokers.clusterId(), brokers.tieredOffsets(all -> true), key -> Collections.emptyIterator());
     }
 
     /** Returns what the groups need if the brokers do not pass the gaps. Leaves out the partitions that have been deleted. */
     public static List<LostRange> lostRanges(List<Gap> gaps, Brokers brokers) {
-        Set<TopicPartition> partitions =
-                gaps.stream().map(gap -> gap.partition().topicPartition()).collect(Collectors.toSet());
-        Map<TopicPartition, LogRange> logs = partitions.isEmpty() ? Map.of() : brokers.logRanges(partitions);
+        Map<TopicPartition, LogRange> logs = brokers.logRanges(partitionsOf(gaps));
         Set<TopicIdPartition> onDisk = gaps.stream()
                 .filter(gap -> gap.position() == Position.LOCAL)
                 .map(Gap::partition)
@@ -127,6 +128,10 @@ public final class Coverage {
             }
         }
         return ranges;
+    }
+
+    private static Set<TopicPartition> partitionsOf(List<Gap> gaps) {
+        return gaps.stream().map(gap -> gap.partition().topicPartition()).collect(Collectors.toSet());
     }
 
     /** Describes gaps in a few words, such as "orders-0 (offsets 0 to 99) and 3 more". */
@@ -152,10 +157,10 @@ public final class Coverage {
      * must be read before the catalogue, and the log start offsets after it.
      */
     private static List<Gap> find(
-            Brokers brokers,
+            Leaders leaders,
+            String clusterId,
             Map<TopicIdPartition, TieredOffsets> tieredOffsets,
             Function<PartitionKey, Iterator<SegmentRecord>> segments) {
-        String clusterId = brokers.clusterId();
         List<Gap> gaps = new ArrayList<>();
         tieredOffsets.forEach((partition, tiered) -> {
             try {
@@ -164,9 +169,7 @@ public final class Coverage {
                 gaps.addAll(fromZero(partition, tiered, Collections.emptyIterator()));
             }
         });
-        Set<TopicPartition> partitions =
-                gaps.stream().map(gap -> gap.partition().topicPartition()).collect(Collectors.toSet());
-        Map<TopicPartition, LogRange> logs = partitions.isEmpty() ? Map.of() : brokers.logRanges(partitions);
+        Map<TopicPartition, LogRange> logs = Answer.onlyKnown(leaders.ranges(partitionsOf(gaps)));
         List<Gap> inLogs = new ArrayList<>();
         for (Gap gap : gaps) {
             LogRange log = logs.get(gap.partition().topicPartition());

@@ -11,18 +11,12 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalInt;
-import org.apache.kafka.clients.ClientRequest;
-import org.apache.kafka.clients.NetworkClient;
-import org.apache.kafka.clients.NetworkClientUtils;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.requests.RequestHeader;
-import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -103,25 +97,17 @@ record BrokerProbe(String host, int port, @Nullable IOException failure) {
      * advertised address.
      */
     List<BrokerProbe> advertisedBrokers(KafkaConnection connection) {
-        Node broker = new Node(-1, host, port);
-        try (Metrics metrics = new Metrics();
-                NetworkClient client =
-                        connection.networkClient(List.of(broker), metrics, Duration.ofMillis(ANSWER_MS))) {
-            if (!NetworkClientUtils.awaitReady(client, broker, Time.SYSTEM, ANSWER_MS)) {
-                return List.of();
-            }
-            ClientRequest request = client.newClientRequest(
-                    broker.idString(), new MetadataRequest.Builder(List.of(), false), Time.SYSTEM.milliseconds(), true);
-            MetadataResponse response =
-                    (MetadataResponse) NetworkClientUtils.sendAndReceive(client, request, Time.SYSTEM)
-                            .responseBody();
-            return response.brokers().stream()
-                    .limit(MOST_ADVERTISED)
-                    .map(node -> of(node.host(), node.port()))
-                    .toList();
-        } catch (IOException | KafkaException e) {
-            LOG.debug("{} does not say which addresses it advertises", address(), e);
-            return List.of();
+        try (DirectRequests direct = new DirectRequests(connection)) {
+            return direct.send(
+                            new Node(-1, host, port),
+                            new MetadataRequest.Builder(List.of(), false),
+                            Duration.ofMillis(CONNECT_MS + ANSWER_MS))
+                    .map(response -> ((MetadataResponse) response)
+                            .brokers().stream()
+                                    .limit(MOST_ADVERTISED)
+                                    .map(node -> of(node.host(), node.port()))
+                                    .toList())
+                    .orElse(List.of());
         }
     }
 

@@ -143,7 +143,7 @@ public interface Brokers extends Leaders, AutoCloseable {
      * Reads the records on a leader's disk, including aborted ones, until one of them is what the caller looks
      * for. Needs Read on the topic.
      *
-     * @param step runs before each fetch, and may throw to stop
+     * @param step runs after each fetch, and may throw to stop
      */
     void scanUntil(PartitionLog log, Predicate<DatedOffset> isFound, Runnable step);
 

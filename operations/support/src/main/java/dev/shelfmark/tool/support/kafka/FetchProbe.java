@@ -1,12 +1,10 @@
 package dev.shelfmark.tool.support.kafka;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -48,32 +46,26 @@ public record FetchProbe(Result result, long firstOffset, String detail) {
         this(result, Long.MAX_VALUE, detail);
     }
 
-    static FetchProbe send(KafkaConnection connection, KafkaClients kafka, TopicIdPartition partition, long offset) {
-        Optional<Node> leader = kafka.describe(List.of(partition.topic())).stream()
-                .flatMap(topic -> topic.partitions().stream())
-                .filter(info -> info.partition() == partition.partition())
-                .findAny()
-                .map(TopicPartitionInfo::leader)
-                .filter(node -> !node.isEmpty());
+    static FetchProbe send(KafkaClients kafka, TopicIdPartition partition, long offset) {
+        Node leader = kafka.leaderOf(partition.topicPartition());
         if (leader.isEmpty()) {
             return new FetchProbe(Result.UNKNOWN, "the partition has no leader");
         }
-        Node node = leader.get();
         // A leader always returns the first batch, even if it exceeds the limit of one byte.
         var wanted = new FetchRequest.PartitionData(partition.topicId(), offset, -1, 1, Optional.empty());
         FetchRequest.Builder fetch = FetchRequest.Builder.forConsumer(
                 ApiKeys.FETCH.latestVersion(false), FETCH_WAIT_MS, 1, Map.of(partition.topicPartition(), wanted));
+        FetchProbe late = new FetchProbe(Result.UNKNOWN, "broker " + leader.id() + " has not answered in time");
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            if (!(DirectRequests.send(connection, Map.of(node, fetch), TIMEOUT).get(node.id())
-                    instanceof FetchResponse response)) {
-                break;
-            }
-            Optional<FetchProbe> answer = interpret(response, offset);
+            Optional<FetchProbe> answer = kafka.direct
+                    .send(leader, fetch, TIMEOUT)
+                    .map(response -> interpret((FetchResponse) response, offset))
+                    .orElse(Optional.of(late));
             if (answer.isPresent()) {
                 return answer.get();
             }
         }
-        return new FetchProbe(Result.UNKNOWN, "broker " + node.id() + " has not answered in time");
+        return late;
     }
 
     /** A leader returns at least one whole batch, or nothing. */

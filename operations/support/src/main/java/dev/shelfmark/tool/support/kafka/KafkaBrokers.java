@@ -9,12 +9,10 @@ import java.io.Writer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
@@ -32,7 +30,6 @@ import org.apache.kafka.clients.admin.DeleteRecordsOptions;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
-import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -54,7 +51,7 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Brokers} with Kafka's admin client, consumer and producer. */
-public final class KafkaBrokers implements Brokers {
+public final class KafkaBrokers extends KafkaLeaders implements Brokers {
 
     /**
      * The reader only asks for records that exist, so brokers never need to wait for new ones. Waiting would slow us
@@ -62,17 +59,16 @@ public final class KafkaBrokers implements Brokers {
      */
     private static final Map<String, Object> READER = Map.of("max.poll.records", 5_000, "fetch.max.wait.ms", 1);
 
+    /** The feature level of {@code metadata.version} 4.0-IV0. */
+    private static final short KAFKA_4_0 = 22;
+
     private static final int ONE_BROKER_TIMEOUT_MS = 5_000;
     private static final int MOST_UNCONFIRMED = 50_000;
     private static final Duration STALL = Duration.ofSeconds(60);
     private static final Duration SHORTEST_STALL = Duration.ofSeconds(10);
 
     private final KafkaConnection connection;
-    private final KafkaClients kafka;
     private final Admin admin;
-    private final KafkaLeaders leaders;
-    private final ReadProber prober;
-    private final Replicas replicas;
     private final Set<String> withoutSettings = new HashSet<>();
 
     /**
@@ -81,12 +77,9 @@ public final class KafkaBrokers implements Brokers {
      * @param notices receives a message for the user when the brokers are slow to answer, or cannot describe a log
      */
     public KafkaBrokers(KafkaConnection connection, Messages notices) {
+        super(new KafkaClients(connection, notices));
         this.connection = connection;
-        this.kafka = new KafkaClients(connection, notices);
         this.admin = kafka.admin();
-        this.leaders = new KafkaLeaders(kafka);
-        this.prober = new ReadProber(connection, kafka);
-        this.replicas = new KafkaReplicas(kafka);
     }
 
     @Override
@@ -140,50 +133,34 @@ public final class KafkaBrokers implements Brokers {
     }
 
     @Override
-    public Map<TopicIdPartition, PartitionLog> logs(Collection<String> topics, Set<TopicPartition> skipped) {
-        return leaders.logs(topics, skipped);
-    }
-
-    @Override
-    public Map<TopicPartition, Answer<ListOffsetsResultInfo>> offsets(Set<TopicPartition> partitions, OffsetKind kind) {
-        return leaders.offsets(partitions, kind);
-    }
-
-    @Override
-    public Map<TopicPartition, Answer<ListOffsetsResultInfo>> askLeaders(
-            Set<TopicPartition> partitions, OffsetKind kind) {
-        return leaders.ask(partitions, kind);
-    }
-
-    @Override
-    public Map<TopicPartition, Answer<NavigableMap<Integer, Long>>> epochEnds(
-            Map<TopicPartition, Integer> firstEpochs) {
-        return leaders.epochEnds(firstEpochs);
-    }
-
-    @Override
-    public Map<TopicPartition, Map<Integer, Long>> replicaSizes(String topic) {
-        return leaders.replicaSizes(topic);
-    }
-
-    @Override
-    public Answer<ListOffsetsResultInfo> firstRecordSince(TopicPartition partition, long timestampMs) {
-        return leaders.firstRecordSince(partition, timestampMs);
-    }
-
-    @Override
     public void scanUntil(PartitionLog log, Predicate<DatedOffset> isFound, Runnable step) {
-        new LogScan(connection, STALL).until(log, isFound, step);
+        // Aborted records are stored like any others, and retention may overtake the consumer.
+        Map<String, Object> settings = Map.of("isolation.level", "read_uncommitted", "auto.offset.reset", "earliest");
+        long start = Math.max(log.start(), log.localStart());
+        kafka.consume(
+                "read " + log.partition(),
+                settings,
+                consumer -> LogScan.read(consumer, log.partition(), start, log.end(), STALL, (records, position) -> {
+                    step.run();
+                    return records.stream()
+                            .noneMatch(record -> isFound.test(new DatedOffset(record.offset(), record.timestamp())));
+                }));
     }
 
     @Override
     public ReadProbe probe(TopicPartition partition, long sinceMs, Set<Integer> spared) {
-        return prober.probe(partition, sinceMs, spared);
+        return new ReadProber(this).probe(partition, sinceMs, spared);
     }
 
     @Override
     public boolean runKafka4() {
-        return prober.runKafka4();
+        return kafka.getUnless(
+                        UnsupportedVersionException.class,
+                        "describe the cluster's features",
+                        admin.describeFeatures().featureMetadata())
+                .map(features -> features.finalizedFeatures().get("metadata.version"))
+                .filter(levels -> levels.maxVersionLevel() >= KAFKA_4_0)
+                .isPresent();
     }
 
     @Override
@@ -302,7 +279,7 @@ public final class KafkaBrokers implements Brokers {
 
     @Override
     public FetchProbe fetch(TopicIdPartition partition, long offset) {
-        return FetchProbe.send(connection, kafka, partition, offset);
+        return FetchProbe.send(kafka, partition, offset);
     }
 
     @Override
@@ -355,7 +332,7 @@ public final class KafkaBrokers implements Brokers {
         offsets.forEach((partition, offset) ->
                 request.put(new TopicPartition(MetadataTopic.NAME, partition), RecordsToDelete.beforeOffset(offset)));
         String action = "delete records of " + MetadataTopic.NAME;
-        int timeoutMs = kafka.awaitLeaders(action, request.keySet()).timeoutMs();
+        int timeoutMs = kafka.awaitLeaders(request.keySet());
         Future<Void> deleted = admin.deleteRecords(request, new DeleteRecordsOptions().timeoutMs(timeoutMs))
                 .all();
         kafka.get(action, deleted);
@@ -396,7 +373,6 @@ public final class KafkaBrokers implements Brokers {
 
     @Override
     public void close() {
-        prober.close();
         kafka.close();
     }
 }

@@ -3,9 +3,7 @@ package dev.shelfmark.tool.support.kafka;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
-import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.retry.Deadline;
-import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -81,15 +79,15 @@ public final class KafkaClients implements AutoCloseable {
     private static final long LEAST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** After this time the user is told once that the command is waiting for the brokers. */
-    private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(2);
+    static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private static final Backoff LEADER_LOOKUPS = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(1));
-
-    private static final Duration BETWEEN_LOOKUPS = Duration.ofMillis(200);
+    static final Duration BETWEEN_LOOKUPS = Duration.ofMillis(300);
+    private static final int LEAST_REQUEST_TIMEOUT_MS = 10_000;
     private static final Duration SECOND_OPINION = Duration.ofSeconds(5);
 
-    private final KafkaConnection connection;
-    private final Messages notices;
+    final KafkaConnection connection;
+    final Messages notices;
+    final DirectRequests direct;
     private final Admin admin;
     private boolean noticed;
     private @Nullable Deadline deadline;
@@ -103,19 +101,12 @@ public final class KafkaClients implements AutoCloseable {
         this.connection = connection;
         this.notices = notices;
         this.admin = connection.admin();
+        this.direct = new DirectRequests(connection);
     }
 
     /** Returns the admin client, which is closed with this object. */
     public Admin admin() {
         return admin;
-    }
-
-    KafkaConnection connection() {
-        return connection;
-    }
-
-    Messages notices() {
-        return notices;
     }
 
     void endBy(@Nullable Deadline end) {
@@ -127,11 +118,16 @@ public final class KafkaClients implements AutoCloseable {
     }
 
     /** Returns a time limit that also respects the deadline. */
-    Duration atMost(Duration limit) {
+    private Duration atMost(Duration limit) {
         return Duration.ofNanos(Math.min(limit.toNanos(), nanosLeft()));
     }
 
-    private Deadline endOfCall() {
+    /** Returns how long a broker may take to answer one of the {@link DirectRequests}. */
+    Duration requestTimeout() {
+        return atMost(Duration.ofMillis(Math.max(LEAST_REQUEST_TIMEOUT_MS, connection.requestTimeoutMs())));
+    }
+
+    Deadline endOfCall() {
         return Deadline.in(atMost(Duration.ofMillis(connection.callTimeoutMs())));
     }
 
@@ -201,7 +197,7 @@ public final class KafkaClients implements AutoCloseable {
         return answer.get(nanosLeft(), TimeUnit.NANOSECONDS);
     }
 
-    private void noticeWaiting() {
+    void noticeWaiting() {
         if (!noticed) {
             noticed = true;
             notices.line("waiting for the brokers at " + connection.bootstrapServers());
@@ -310,9 +306,11 @@ public final class KafkaClients implements AutoCloseable {
         }
         Collection<Node> brokers = runningBrokers();
         var request = new MetadataRequest.Builder(List.copyOf(topics), false);
-        var responses = DirectRequests.send(connection, Maps.toMap(brokers, broker -> request), atMost(SECOND_OPINION));
+        var responses = direct.send(Maps.toMap(brokers, broker -> request), atMost(SECOND_OPINION)).values().stream()
+                .flatMap(answer -> answer.known().stream())
+                .toList();
         return 2 * responses.size() >= brokers.size()
-                && responses.values().stream()
+                && responses.stream()
                         .flatMap(response -> ((MetadataResponse) response).topicMetadata().stream())
                         .allMatch(topic ->
                                 topic.error() == Errors.UNKNOWN_TOPIC_OR_PARTITION || !wanted.test(topic.topicId()));
@@ -323,53 +321,26 @@ public final class KafkaClients implements AutoCloseable {
     }
 
     /**
-     * The leaders to which a request can go.
+     * Waits until the leaders of all these partitions answer. Call this before a request of the admin client to them,
+     * because that client looks for a missing leader without any pause, and so sends thousands of requests per second.
      *
-     * @param leaders the leader of each requested partition, or -1. Partitions of deleted topics are left out
-     * @param timeoutMs the time that is left for the request to the leaders
-     */
-    public record Led(Map<TopicPartition, Integer> leaders, int timeoutMs) {
-        public Set<TopicPartition> partitions() {
-            return leaders.keySet();
-        }
-    }
-
-    /**
-     * Waits until all of these partitions have a leader. Call this before a request to their leaders, because Kafka's
-     * admin client looks for a missing leader without any pause, and so sends thousands of requests per second. The
-     * wait and that request share the time limit of one call.
-     *
-     * @param action completes "cannot"
+     * @return the milliseconds that are left for the request, which shares the time limit of one call with this wait
      * @throws CommandException with a {@linkplain CommandException#isRetriable retriable} cause if the time runs out
      */
-    public Led awaitLeaders(String action, Collection<TopicPartition> partitions) {
-        Map<TopicPartition, Integer> leaders = leadersOf(partitions);
+    public int awaitLeaders(Collection<TopicPartition> partitions) {
         Deadline limit = endOfCall();
-        Deadline quiet = Deadline.in(Duration.ofNanos(QUIET_NANOS));
-        for (int attempt = 1; leaders.containsValue(-1); attempt++) {
-            if (quiet.passed()) {
-                noticeWaiting();
-            }
-            if (limit.passed() || !Ticker.SYSTEM.sleep(limit.left(LEADER_LOOKUPS.limit(attempt)))) {
-                String names =
-                        Formats.some(Maps.filterValues(leaders, id -> id < 0).keySet(), NAMED_PARTITIONS);
-                throw new Unknown(Cause.NO_LEADER, "there is no leader for " + names).failure(action);
-            }
-            leaders = leadersOf(partitions);
-        }
-        return new Led(leaders, (int) TimeUnit.NANOSECONDS.toMillis(Math.max(LEAST_NANOS, limit.nanosLeft())));
+        new KafkaLeaders(this).offsets(Set.copyOf(partitions), OffsetKind.START);
+        return (int) TimeUnit.NANOSECONDS.toMillis(Math.max(LEAST_NANOS, limit.nanosLeft()));
     }
 
-    /** Returns the leader of each partition, or -1 if it has none, and leaves out the partitions of deleted topics. */
-    Map<TopicPartition, Integer> leadersOf(Collection<TopicPartition> partitions) {
-        Map<String, TopicDescription> topics = Maps.uniqueIndex(
-                describe(partitions.stream().map(TopicPartition::topic).toList()), TopicDescription::name);
-        Map<TopicPartition, Integer> all = leaders(topics.values());
-        Map<TopicPartition, Integer> leaders = new TreeMap<>(BY_NAME);
-        partitions.stream()
-                .filter(partition -> topics.containsKey(partition.topic()))
-                .forEach(partition -> leaders.put(partition, all.getOrDefault(partition, -1)));
-        return leaders;
+    /** Returns a partition's leader, which is {@linkplain Node#isEmpty empty} if there is none. */
+    Node leaderOf(TopicPartition partition) {
+        return describe(List.of(partition.topic())).stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .filter(info -> info.partition() == partition.partition())
+                .findAny()
+                .map(TopicPartitionInfo::leader)
+                .orElse(Node.noNode());
     }
 
     /** A topic's partitions, in order. */
@@ -451,6 +422,7 @@ public final class KafkaClients implements AutoCloseable {
 
     @Override
     public void close() {
+        direct.close();
         admin.close(CLOSE_TIMEOUT);
     }
 }

@@ -83,7 +83,7 @@ public record KafkaConnection(String bootstrapServers, Properties clientProperti
         return settings;
     }
 
-    private int requestTimeoutMs() {
+    int requestTimeoutMs() {
         return number(REQUEST_TIMEOUT, Math.min(REQUEST_TIMEOUT_MS, number(CALL_TIMEOUT, CALL_TIMEOUT_MS)));
     }
 
@@ -96,17 +96,8 @@ public record KafkaConnection(String bootstrapServers, Properties clientProperti
         return create(() -> Admin.create(settings()));
     }
 
-    /** Creates an admin client that sends each request only once, and waits this long for the answer. */
-    Admin adminWithoutRetries(Duration timeout) {
-        Map<String, Object> settings = settings();
-        settings.put("retries", 0);
-        settings.put(REQUEST_TIMEOUT, Math.toIntExact(timeout.toMillis()));
-        settings.put(CALL_TIMEOUT, Math.toIntExact(timeout.toMillis()));
-        return create(() -> Admin.create(settings));
-    }
-
-    /** Creates a client that talks to exactly these brokers, for the requests that the admin client cannot send. */
-    NetworkClient networkClient(List<Node> brokers, Metrics metrics, Duration timeout) {
+    /** Creates the client of {@link DirectRequests}, which keeps its own time limits. */
+    NetworkClient networkClient(List<Node> brokers, Metrics metrics) {
         return create(() -> ClientUtils.createNetworkClient(
                 new AdminClientConfig(settings()),
                 brokers.stream()
@@ -119,7 +110,7 @@ public record KafkaConnection(String bootstrapServers, Properties clientProperti
                 new ApiVersions(),
                 Time.SYSTEM,
                 1,
-                Math.toIntExact(timeout.toMillis()),
+                Integer.MAX_VALUE,
                 null,
                 new ManualMetadataUpdater(brokers),
                 new DefaultHostResolver(),

@@ -1,76 +1,132 @@
 package dev.shelfmark.tool.support.kafka;
 
 import com.google.common.collect.Maps;
-import com.google.common.collect.Sets;
-import dev.shelfmark.errors.Causes;
+import dev.shelfmark.retry.Deadline;
+import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.kafka.Unknown.Cause;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.DescribeLogDirsOptions;
-import org.apache.kafka.clients.admin.ListOffsetsOptions;
-import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
-import org.apache.kafka.clients.admin.LogDirDescription;
-import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.IsolationLevel;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.errors.RetriableException;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
 
-/** Asks partition leaders about their logs with Kafka's admin client, in the strict way of {@link Brokers}. */
-public final class KafkaLeaders implements Leaders {
+/** Finds the leaders of partitions and asks them about their logs, in the strict way of {@link Brokers}. */
+public class KafkaLeaders implements Leaders {
 
-    private static final int TIMEOUT_MS = 10_000;
-    private static final String LIST = "list the offsets of";
-
-    private final KafkaClients kafka;
+    final KafkaClients kafka;
+    final KafkaReplicas replicas;
 
     /** What the user has been warned about. */
     private final Set<String> failed = new HashSet<>();
 
     public KafkaLeaders(KafkaClients kafka) {
         this.kafka = kafka;
+        this.replicas = new KafkaReplicas(kafka);
     }
 
     @Override
     public Map<TopicPartition, Answer<ListOffsetsResultInfo>> offsets(Set<TopicPartition> partitions, OffsetKind kind) {
-        var answers = ask(partitions, kind, kafka.awaitLeaders("list offsets", partitions));
-        Answer.required(LIST, answers);
+        var answers = ask(partitions, true, question(kind, IsolationLevel.READ_UNCOMMITTED));
+        Set<TopicPartition> leaderless =
+                Maps.filterValues(answers, answer -> answer.is(Cause.NO_LEADER)).keySet();
+        if (!leaderless.isEmpty()) {
+            String names = Formats.some(leaderless, KafkaClients.NAMED_PARTITIONS);
+            throw new Unknown(Cause.NO_LEADER, "there is no leader for " + names).failure("list offsets");
+        }
+        Answer.required("list the offsets of", answers);
         return answers;
     }
 
     /** See {@link Brokers#askLeaders}. */
-    Map<TopicPartition, Answer<ListOffsetsResultInfo>> ask(Set<TopicPartition> partitions, OffsetKind kind) {
-        return ask(partitions, kind, new KafkaClients.Led(kafka.leadersOf(partitions), TIMEOUT_MS));
-    }
-
-    private Map<TopicPartition, Answer<ListOffsetsResultInfo>> ask(
-            Set<TopicPartition> partitions, OffsetKind kind, KafkaClients.Led led) {
-        var answers = list(led.leaders(), kind, kind.spec(), new ListOffsetsOptions().timeoutMs(led.timeoutMs()));
-        // If a topic is deleted during the request, Kafka's client keeps asking its former leaders until it times out.
-        Set<TopicPartition> unanswered = Set.copyOf(
-                Maps.filterValues(answers, answer -> answer.is(Cause.SILENT)).keySet());
-        answers.keySet()
-                .removeAll(
-                        Sets.difference(unanswered, kafka.leadersOf(unanswered).keySet()));
-        return Maps.toMap(partitions, partition -> answers.getOrDefault(partition, Unknown.DELETED.answer()));
+    public Map<TopicPartition, Answer<ListOffsetsResultInfo>> askLeaders(
+            Set<TopicPartition> partitions, OffsetKind kind) {
+        return ask(partitions, false, question(kind, IsolationLevel.READ_UNCOMMITTED));
     }
 
     @Override
     public Map<TopicPartition, Answer<NavigableMap<Integer, Long>>> epochEnds(
             Map<TopicPartition, Integer> firstEpochs) {
-        return new KafkaReplicas(kafka).epochEnds(firstEpochs);
+        return ask(firstEpochs.keySet(), false, leaders -> replicas.epochEnds(leaders, firstEpochs));
+    }
+
+    /** One attempt to ask some leaders. */
+    private interface Question<T> extends Function<Set<Replica>, Map<Replica, Answer<T>>> {}
+
+    private Question<ListOffsetsResultInfo> question(OffsetKind kind, IsolationLevel isolation) {
+        return leaders -> {
+            var answers = replicas.askAsConsumer(leaders, kind.timestamp, isolation, kafka.requestTimeout());
+            answers.replaceAll((leader, answer) ->
+                    answer.is(Cause.SILENT) ? kind.silenceOf(leader.broker()).answer() : answer);
+            return answers;
+        };
+    }
+
+    private Map<TopicPartition, Answer<ListOffsetsResultInfo>> lookUp(Set<TopicPartition> partitions, long timestamp) {
+        return ask(
+                partitions,
+                false,
+                leaders -> replicas.askAsConsumer(
+                        leaders, timestamp, IsolationLevel.READ_UNCOMMITTED, kafka.requestTimeout()));
+    }
+
+    /**
+     * Looks up the leaders and asks them, and repeats both for as long as an election or a restart may be in the way.
+     *
+     * @param isPatient whether to wait for missing leaders too, and for as long as a whole call may take
+     */
+    private <T> Map<TopicPartition, Answer<T>> ask(
+            Set<TopicPartition> partitions, boolean isPatient, Question<T> question) {
+        Map<TopicPartition, Answer<T>> answers = new TreeMap<>(KafkaClients.BY_NAME);
+        Set<TopicPartition> open = new HashSet<>(partitions);
+        Deadline quiet = Deadline.in(Duration.ofNanos(KafkaClients.QUIET_NANOS));
+        (isPatient ? kafka.endOfCall() : Deadline.in(kafka.requestTimeout()))
+                .await(KafkaClients.BETWEEN_LOOKUPS, () -> {
+                    if (quiet.passed()) {
+                        kafka.noticeWaiting();
+                    }
+                    Map<TopicPartition, Assignment> assignments = replicas.assignments(
+                            open.stream().map(TopicPartition::topic).toList());
+                    Set<String> existing = assignments.keySet().stream()
+                            .map(TopicPartition::topic)
+                            .collect(Collectors.toSet());
+                    Set<Replica> leaders = new HashSet<>();
+                    for (TopicPartition partition : open) {
+                        Assignment assignment = assignments.get(partition);
+                        if (assignment != null && assignment.leader() >= 0) {
+                            leaders.add(new Replica(partition, assignment.leader()));
+                        } else {
+                            answers.put(
+                                    partition,
+                                    (existing.contains(partition.topic()) ? Unknown.LEADERLESS : Unknown.DELETED)
+                                            .answer());
+                        }
+                    }
+                    question.apply(leaders).forEach((leader, answer) -> answers.put(leader.partition(), answer));
+                    open.retainAll(Maps.filterValues(
+                                    answers,
+                                    answer -> answer.is(Cause.NO_LEADER)
+                                            ? isPatient
+                                            : answer.unknown()
+                                                    .filter(Unknown::mayPass)
+                                                    .isPresent())
+                            .keySet());
+                    return open.isEmpty();
+                });
+        return answers;
     }
 
     @Override
@@ -79,138 +135,105 @@ public final class KafkaLeaders implements Leaders {
     }
 
     /** See {@link Brokers#logs(Collection, Set)}. */
-    Map<TopicIdPartition, PartitionLog> logs(Collection<String> names, Set<TopicPartition> skipped) {
-        List<TopicDescription> topics = kafka.describe(names);
-        Function<String, TopicInfo> settings = kafka.settings(names);
-        Map<TopicPartition, Integer> leaders = KafkaClients.leaders(topics);
-        Map<TopicPartition, Integer> answering = new HashMap<>(leaders);
+    public Map<TopicIdPartition, PartitionLog> logs(Collection<String> topics, Set<TopicPartition> skipped) {
+        Map<TopicPartition, Assignment> assignments = replicas.assignments(topics);
+        Function<String, TopicInfo> settings = kafka.settings(topics);
+        Map<TopicPartition, Assignment> answering = new HashMap<>(assignments);
         answering.keySet().removeAll(skipped);
-        var start = offsetsOf(answering, OffsetKind.START, IsolationLevel.READ_UNCOMMITTED);
-        var localStart = offsetsOf(answering, OffsetKind.LOCAL_START, IsolationLevel.READ_UNCOMMITTED);
-        Map<TopicPartition, Map<Integer, Long>> sizes = sizesOn(Set.copyOf(answering.values()));
-        var end = offsetsOf(answering, OffsetKind.END, IsolationLevel.READ_UNCOMMITTED);
+        var start = offsetsOf(answering.keySet(), OffsetKind.START, IsolationLevel.READ_UNCOMMITTED);
+        var localStart = offsetsOf(answering.keySet(), OffsetKind.LOCAL_START, IsolationLevel.READ_UNCOMMITTED);
+        var sizes = sizesOn(answering.values().stream().map(Assignment::leader).filter(id -> id >= 0));
+        var end = offsetsOf(answering.keySet(), OffsetKind.END, IsolationLevel.READ_UNCOMMITTED);
         // Ask after the end offsets, so that records written in between do not look like an open transaction.
-        var stable = offsetsOf(answering, OffsetKind.END, IsolationLevel.READ_COMMITTED);
-        var newest = list(
-                answering, OffsetKind.START, OffsetSpec.maxTimestamp(), new ListOffsetsOptions().timeoutMs(TIMEOUT_MS));
+        var stable = offsetsOf(answering.keySet(), OffsetKind.END, IsolationLevel.READ_COMMITTED);
+        var newest = lookUp(answering.keySet(), ListOffsetsRequest.MAX_TIMESTAMP);
         // Callers cannot tell a missing answer from a log without timestamps.
         newest.values().forEach(answer -> warnOnce("list the newest timestamps", answer));
 
         Map<TopicIdPartition, PartitionLog> logs = new HashMap<>();
-        topics.forEach(topic -> KafkaClients.partitions(topic).forEach(partition -> {
-            int leader = leaders.getOrDefault(partition, -1);
-            logs.put(
-                    new TopicIdPartition(topic.topicId(), partition),
-                    new PartitionLog(
-                            partition,
-                            settings.apply(topic.name()),
-                            leader,
-                            start.getOrDefault(partition, -1L),
-                            localStart.getOrDefault(partition, -1L),
-                            stable.getOrDefault(partition, -1L),
-                            end.getOrDefault(partition, -1L),
-                            sizes.getOrDefault(partition, Map.of()).getOrDefault(leader, -1L),
-                            newest.getOrDefault(partition, Unknown.LEADERLESS.answer())
-                                    .map(ListOffsetsResultInfo::timestamp)
-                                    .orElse(-1L)));
-        }));
+        assignments.forEach((partition, assignment) -> logs.put(
+                new TopicIdPartition(assignment.topicId(), partition),
+                new PartitionLog(
+                        partition,
+                        settings.apply(partition.topic()),
+                        assignment.leader(),
+                        start.getOrDefault(partition, -1L),
+                        localStart.getOrDefault(partition, -1L),
+                        stable.getOrDefault(partition, -1L),
+                        end.getOrDefault(partition, -1L),
+                        sizes.getOrDefault(partition, Map.of()).getOrDefault(assignment.leader(), -1L),
+                        newest.getOrDefault(partition, Unknown.LEADERLESS.answer())
+                                .map(ListOffsetsResultInfo::timestamp)
+                                .orElse(-1L))));
         return logs;
     }
 
     /** Returns the known offsets, and removes the silent partitions from {@code answering}, so that we wait only once. */
     private Map<TopicPartition, Long> offsetsOf(
-            Map<TopicPartition, Integer> answering, OffsetKind kind, IsolationLevel isolation) {
+            Set<TopicPartition> answering, OffsetKind kind, IsolationLevel isolation) {
         Map<TopicPartition, Long> offsets = new HashMap<>();
-        list(answering, kind, kind.spec(), new ListOffsetsOptions(isolation).timeoutMs(TIMEOUT_MS))
-                .forEach((partition, answer) -> {
-                    answer.known().ifPresent(found -> offsets.put(partition, found.offset()));
-                    if (answer.is(Cause.SILENT)) {
-                        answering.remove(partition);
-                    } else {
-                        warnOnce("list offsets", answer);
-                    }
-                });
+        ask(answering, false, question(kind, isolation)).forEach((partition, answer) -> {
+            answer.known().ifPresent(found -> offsets.put(partition, found.offset()));
+            if (answer.is(Cause.FAILED) || answer.is(Cause.TOO_OLD)) {
+                warnOnce("list offsets", answer);
+            } else if (answer.known().isEmpty()) {
+                answering.remove(partition);
+            }
+        });
         return offsets;
     }
 
     /** See {@link Brokers#firstRecordSince}. */
-    Answer<ListOffsetsResultInfo> firstRecordSince(TopicPartition partition, long timestampMs) {
+    public Answer<ListOffsetsResultInfo> firstRecordSince(TopicPartition partition, long timestampMs) {
         // Give up after the first failure, because every such request times out while tiered storage is paused.
         String action = "look up timestamps";
         if (failed.contains(action)) {
             return new Unknown(Cause.FAILED, "an earlier lookup has failed").answer();
         }
-        ListOffsetsResult result = kafka.admin()
-                .listOffsets(
-                        Map.of(partition, OffsetSpec.forTimestamp(timestampMs)),
-                        new ListOffsetsOptions().timeoutMs(TIMEOUT_MS));
-        var answer = await(
-                result.partitionResult(partition),
-                "the leader",
-                new Unknown(Cause.SILENT, "the leader of " + partition + " does not answer"));
+        var answer =
+                Objects.requireNonNull(lookUp(Set.of(partition), timestampMs).get(partition));
         warnOnce(action, answer);
         return answer;
     }
 
     /** See {@link Brokers#replicaSizes}. */
-    Map<TopicPartition, Map<Integer, Long>> replicaSizes(String topic) {
+    public Map<TopicPartition, Map<Integer, Long>> replicaSizes(String topic) {
         // A broker outside the ISR may be down, and a request to it would wait for the whole timeout.
-        Set<Integer> brokers = new KafkaReplicas(kafka)
-                .assignments(List.of(topic)).values().stream()
-                        .filter(assignment -> assignment.leader() >= 0)
-                        .flatMap(assignment -> assignment.inSync().stream())
-                        .collect(Collectors.toSet());
-        return Maps.filterKeys(sizesOn(brokers), partition -> partition.topic().equals(topic));
+        var sizes = sizesOn(replicas.assignments(List.of(topic)).values().stream()
+                .filter(assignment -> assignment.leader() >= 0)
+                .flatMap(assignment -> assignment.inSync().stream()));
+        return Maps.filterKeys(sizes, partition -> partition.topic().equals(topic));
     }
 
-    private Map<TopicPartition, Map<Integer, Long>> sizesOn(Set<Integer> brokers) {
+    private Map<TopicPartition, Map<Integer, Long>> sizesOn(Stream<Integer> brokers) {
         Map<TopicPartition, Map<Integer, Long>> sizes = new HashMap<>();
-        DescribeLogDirsOptions options = new DescribeLogDirsOptions().timeoutMs(TIMEOUT_MS);
-        kafka.admin().describeLogDirs(brokers, options).descriptions().forEach((broker, request) -> {
-            var directories = await(request, "broker " + broker, OffsetKind.START.silenceOf(broker));
-            warnOnce("read the sizes of logs", directories);
-            for (LogDirDescription directory : directories.orElse(Map.of()).values()) {
-                Maps.filterValues(directory.replicaInfos(), replica -> !replica.isFuture())
-                        .forEach((partition, replica) -> sizes.computeIfAbsent(partition, unused -> new HashMap<>())
-                                .put(broker, replica.size()));
-            }
-        });
+        String action = "read the sizes of logs";
+        var options = new DescribeLogDirsOptions()
+                .timeoutMs((int) kafka.requestTimeout().toMillis());
+        kafka.admin()
+                .describeLogDirs(brokers.distinct().toList(), options)
+                .descriptions()
+                .forEach((broker, request) -> {
+                    Throwable failure = kafka.failureOf(action, request).orElse(null);
+                    if (failure == null) {
+                        kafka.get(action, request)
+                                .values()
+                                .forEach(directory -> Maps.filterValues(
+                                                directory.replicaInfos(), replica -> !replica.isFuture())
+                                        .forEach((partition, replica) -> sizes.computeIfAbsent(
+                                                        partition, unused -> new HashMap<>())
+                                                .put(broker, replica.size())));
+                    } else if (failed.add(action)) {
+                        kafka.notices.warning(
+                                String.valueOf(kafka.translate(action, failure).getMessage()));
+                    }
+                });
         return sizes;
-    }
-
-    /** @param leaders -1 for a partition that has none, for which Kafka's client would search without a pause */
-    private Map<TopicPartition, Answer<ListOffsetsResultInfo>> list(
-            Map<TopicPartition, Integer> leaders, OffsetKind explainedAs, OffsetSpec spec, ListOffsetsOptions options) {
-        ListOffsetsResult result = kafka.admin()
-                .listOffsets(
-                        Maps.transformValues(Maps.filterValues(leaders, leader -> leader >= 0), leader -> spec),
-                        options);
-        Map<TopicPartition, Answer<ListOffsetsResultInfo>> answers = new HashMap<>();
-        leaders.forEach((partition, leader) -> answers.put(
-                partition,
-                leader < 0
-                        ? Unknown.LEADERLESS.answer()
-                        : await(result.partitionResult(partition), "broker " + leader, explainedAs.silenceOf(leader))));
-        return answers;
-    }
-
-    private <T> Answer<T> await(KafkaFuture<T> request, String broker, Unknown ifSilent) {
-        Throwable failure = kafka.failureOf("ask " + broker, request).orElse(null);
-        if (failure == null) {
-            return Answer.of(kafka.get("ask " + broker, request));
-        } else if (failure instanceof RetriableException) {
-            return ifSilent.answer();
-        } else if (failure instanceof UnsupportedVersionException) {
-            return new Unknown(Cause.TOO_OLD, broker + " is too old for the request, which needs Kafka 3.9 or newer")
-                    .answer();
-        }
-        String advice = failure instanceof AuthorizationException ? ". " + Acls.ADVICE : "";
-        return new Unknown(Cause.FAILED, broker + " answers with " + Causes.describeRoot(failure) + advice).answer();
     }
 
     private void warnOnce(String action, Answer<?> answer) {
         answer.unknown()
                 .filter(unknown -> failed.add(action))
-                .ifPresent(unknown -> kafka.notices().warning("cannot " + action + ", because " + unknown.why()));
+                .ifPresent(unknown -> kafka.notices.warning("cannot " + action + ", because " + unknown.why()));
     }
 }

@@ -3,57 +3,47 @@ package dev.shelfmark.tool.support.kafka;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
+import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
 
-/** Looks through a log with a consumer. Kafka can look up the first record after a time, but not one before it. */
-final class LogScan {
+/** Reads a range of one partition with a consumer, and fails if the brokers stop sending. */
+public final class LogScan {
     private static final Duration POLL = Duration.ofMillis(200);
 
-    /** Aborted records are stored like any others, and retention may overtake the consumer. */
-    private static final Map<String, Object> SETTINGS =
-            Map.of("isolation.level", "read_uncommitted", "auto.offset.reset", "earliest");
+    private LogScan() {}
 
-    private final KafkaConnection connection;
-    private final Duration stall;
-
-    LogScan(KafkaConnection connection, Duration stall) {
-        this.connection = connection;
-        this.stall = stall;
-    }
-
-    /** See {@link Brokers#scanUntil}. */
-    void until(PartitionLog log, Predicate<DatedOffset> isFound, Runnable step) {
-        TopicPartition partition = log.partition();
-        long position = Math.max(log.start(), log.localStart());
-        try (KafkaConsumer<byte[], byte[]> consumer = connection.consumer(SETTINGS)) {
-            consumer.assign(List.of(partition));
-            consumer.seek(partition, position);
-            long advancedAt = System.nanoTime();
-            while (position < log.end()) {
-                step.run();
-                for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
-                    if (isFound.test(new DatedOffset(record.offset(), record.timestamp()))) {
-                        return;
-                    }
-                }
-                long reached = consumer.position(partition);
-                if (reached > position) {
-                    position = reached;
-                    advancedAt = System.nanoTime();
-                } else if (System.nanoTime() - advancedAt > stall.toNanos()) {
-                    throw CommandException.kafka(
-                            "the leader of " + partition + " sent nothing for " + stall.toSeconds() + " s at offset "
-                                    + position,
-                            null);
-                }
+    /**
+     * Reads up to an end offset. We detect the end from the consumer's position, because the last offsets may have no records.
+     *
+     * @param stall how long the brokers may send nothing, without the time that {@code step} takes
+     * @param step receives the records of each poll, possibly none, and the next offset to read, and returns whether to go on
+     */
+    public static void read(
+            Consumer<byte[], byte[]> consumer,
+            TopicPartition partition,
+            long from,
+            long end,
+            Duration stall,
+            BiPredicate<List<ConsumerRecord<byte[], byte[]>>, Long> step) {
+        consumer.assign(List.of(partition));
+        consumer.seek(partition, from);
+        long waited = 0;
+        for (long position = from; position < end; ) {
+            long began = System.nanoTime();
+            List<ConsumerRecord<byte[], byte[]>> records = consumer.poll(POLL).records(partition);
+            long reached = consumer.position(partition);
+            waited = reached > position ? 0 : waited + System.nanoTime() - began;
+            if (waited > stall.toNanos()) {
+                throw CommandException.kafka(
+                        "the brokers sent nothing for " + stall.toSeconds() + " s, although " + partition
+                                + " still has records to read at offset " + position
+                                + ". Check that partition's leader, and then run the command again",
+                        new TimeoutException());
             }
-        } catch (KafkaException e) {
-            throw BrokerErrors.translate(connection, "read " + partition, e);
+            position = step.test(records, Math.min(end, reached)) ? reached : end;
         }
     }
 }

@@ -1,25 +1,23 @@
 package dev.shelfmark.tool.support.kafka;
 
 import dev.shelfmark.tool.support.kafka.Unknown.Cause;
-import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /** The offsets that a broker can be asked for. */
 public enum OffsetKind {
-    START,
-    END,
-    LOCAL_START,
-    LATEST_TIERED;
+    START(ListOffsetsRequest.EARLIEST_TIMESTAMP),
+    END(ListOffsetsRequest.LATEST_TIMESTAMP),
+    LOCAL_START(ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP),
+    LATEST_TIERED(ListOffsetsRequest.LATEST_TIERED_TIMESTAMP);
 
     private static final String BELOW_MIN_ISR = ". It has probably become the leader while fewer replicas than"
             + " min.insync.replicas are in sync, and will answer once the missing replicas are back";
 
-    OffsetSpec spec() {
-        return switch (this) {
-            case START -> OffsetSpec.earliest();
-            case END -> OffsetSpec.latest();
-            case LOCAL_START -> OffsetSpec.earliestLocal();
-            case LATEST_TIERED -> OffsetSpec.latestTiered();
-        };
+    /** What stands for this offset in a {@code ListOffsets} request. */
+    final long timestamp;
+
+    OffsetKind(long timestamp) {
+        this.timestamp = timestamp;
     }
 
     /**

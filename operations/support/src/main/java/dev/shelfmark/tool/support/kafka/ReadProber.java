@@ -1,127 +1,70 @@
 package dev.shelfmark.tool.support.kafka;
 
+import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.ReadProbe.Result;
+import dev.shelfmark.tool.support.kafka.Unknown.Cause;
+import java.time.Duration;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.FinalizedVersionRange;
-import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
-import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.AuthenticationException;
-import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.errors.RetriableException;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
-import org.jspecify.annotations.Nullable;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
 
-/** Sends {@linkplain ReadProbe probes}, one at a time. Not thread-safe. */
-final class ReadProber implements AutoCloseable {
-
-    /** The feature level of {@code metadata.version} 4.0-IV0. */
-    private static final short KAFKA_4_0 = 22;
-
-    private static final int ORDINARY_TIMEOUT_MS = 10_000;
-
-    private final KafkaConnection connection;
-    private final KafkaClients kafka;
-
-    /**
-     * A separate client, because the usual one retries a slow request, and each retry would tie up another broker
-     * thread.
-     */
-    private @Nullable Admin withoutRetries;
-
-    ReadProber(KafkaConnection connection, KafkaClients kafka) {
-        this.connection = connection;
-        this.kafka = kafka;
-    }
-
-    /** See {@link Brokers#runKafka4}. */
-    boolean runKafka4() {
-        return kafka.getUnless(
-                        UnsupportedVersionException.class,
-                        "describe the cluster's features",
-                        kafka.admin().describeFeatures().featureMetadata())
-                .map(features -> features.finalizedFeatures().get("metadata.version"))
-                .map(FinalizedVersionRange::maxVersionLevel)
-                .filter(level -> level >= KAFKA_4_0)
-                .isPresent();
-    }
+/** Sends a {@linkplain ReadProbe probe}. We never repeat its read, because each attempt would tie up another broker thread. */
+record ReadProber(KafkaLeaders leaders) {
 
     /** See {@link Brokers#probe}. */
     ReadProbe probe(TopicPartition partition, long sinceMs, Set<Integer> spared) {
-        int leader = leaderOf(partition);
-        if (leader < 0 || spared.contains(leader)) {
-            return ReadProbe.of(partition, sinceMs, leader, Result.NOTHING_TO_READ);
-        }
+        int id = leaderOf(partition);
+        Replica leader = new Replica(partition, id);
         // Ask for the local start first. It only ever rises, so a record below it cannot have been read from the disk.
-        long localStart =
-                offset(kafka.admin(), partition, OffsetSpec.earliestLocal()).orElse(-1L);
-        // The probe's own client asks this, so that it knows its way to the leader before we measure the time.
-        if (localStart <= 0 || !startsBefore(partition, localStart)) {
-            return ReadProbe.of(partition, sinceMs, leader, Result.NOTHING_TO_READ);
+        long localStart = id < 0 || spared.contains(id)
+                ? -1
+                : offset(leader, OffsetKind.LOCAL_START).orElse(-1L);
+        if (localStart <= 0 || !startsBefore(leader, localStart)) {
+            return ReadProbe.of(partition, sinceMs, id, Result.NOTHING_TO_READ);
         }
-        if (lacksTimestamps(partition)) {
-            return ReadProbe.of(partition, sinceMs, leader, Result.NOT_FOUND);
+        if (lacksTimestamps(leader)) {
+            return ReadProbe.of(partition, sinceMs, id, Result.NOT_FOUND);
         }
-        long began = System.nanoTime();
-        try {
-            ListOffsetsResultInfo found = readRecord(partition, sinceMs);
-            if (found.offset() >= 0 && found.offset() < localStart) {
-                return new ReadProbe(partition, sinceMs, leader, Result.READ, found.offset(), found.timestamp());
-            }
-            // Retention may just have deleted the last tiered records.
-            Result result = startsBefore(partition, localStart) ? Result.NOT_FOUND : Result.NOTHING_TO_READ;
-            return ReadProbe.of(partition, sinceMs, leader, result);
-        } catch (CommandException e) {
-            if (e.getCause() instanceof AuthorizationException || e.getCause() instanceof AuthenticationException) {
-                throw e;
-            }
-            // Without retries, Kafka's client reports every retriable error as a timeout, so we go by the elapsed time.
-            boolean waited = System.nanoTime() - began > ReadProbe.TIMEOUT.toNanos() / 2;
-            Result result = waited ? afterTimeout(partition, leader) : afterError(partition, leader, e);
-            return ReadProbe.of(partition, sinceMs, leader, result);
+        Deadline slow = Deadline.in(ReadProbe.TIMEOUT.dividedBy(2));
+        Answer<ListOffsetsResultInfo> answer = lookUp(leader, sinceMs, ReadProbe.TIMEOUT);
+        ListOffsetsResultInfo found = answer.known().orElse(null);
+        if (found == null) {
+            // Both the broker and we can give up on a slow read, and a lost connection is as silent, so we go by the
+            // time.
+            Result result = slow.passed() ? afterTimeout(leader) : afterError(leader, !answer.is(Cause.FAILED));
+            return ReadProbe.of(partition, sinceMs, id, result);
         }
+        if (found.offset() >= 0 && found.offset() < localStart) {
+            return new ReadProbe(partition, sinceMs, id, Result.READ, found.offset(), found.timestamp());
+        }
+        // Retention may just have deleted the last tiered records.
+        return ReadProbe.of(
+                partition, sinceMs, id, startsBefore(leader, localStart) ? Result.NOT_FOUND : Result.NOTHING_TO_READ);
     }
 
     /**
      * Whether the leader's disk has records, but none with a timestamp. The leader would then download a whole segment,
      * and search on in its local log. If it times out meanwhile, Kafka's interrupt can close a local segment's file.
      */
-    private boolean lacksTimestamps(TopicPartition partition) {
-        return lookUp(kafka.admin(), partition, OffsetSpec.maxTimestamp())
-                .filter(newest -> newest.offset() >= 0 && newest.timestamp() < 0)
-                .isPresent();
+    private boolean lacksTimestamps(Replica leader) {
+        return lookUp(leader, ListOffsetsRequest.MAX_TIMESTAMP, leaders.kafka.requestTimeout())
+                .map(newest -> newest.offset() >= 0 && newest.timestamp() < 0)
+                .orElse(false);
     }
 
-    private boolean startsBefore(TopicPartition partition, long offset) {
-        return offset(withoutRetries(), partition, OffsetSpec.earliest()).orElse(offset) < offset;
+    private boolean startsBefore(Replica leader, long offset) {
+        return offset(leader, OffsetKind.START).orElse(offset) < offset;
     }
 
-    private Admin withoutRetries() {
-        if (withoutRetries == null) {
-            withoutRetries = connection.adminWithoutRetries(ReadProbe.TIMEOUT);
-        }
-        return withoutRetries;
-    }
-
-    private ListOffsetsResultInfo readRecord(TopicPartition partition, long sinceMs) {
-        return kafka.get(
-                "read a tiered record of " + partition,
-                withoutRetries()
-                        .listOffsets(Map.of(partition, OffsetSpec.forTimestamp(sinceMs)))
-                        .partitionResult(partition));
-    }
-
-    private Result afterTimeout(TopicPartition partition, int leader) {
+    private Result afterTimeout(Replica leader) {
         try {
-            boolean answers =
-                    offset(kafka.admin(), partition, OffsetSpec.earliest()).isPresent();
-            return answers && leaderOf(partition) == leader ? Result.TIMED_OUT : Result.LEADER_LOST;
+            return stillTells(leader, OffsetKind.START).isPresent() ? Result.TIMED_OUT : Result.LEADER_LOST;
         } catch (CommandException e) {
             // The caller must learn that the read may still hold a thread. A lasting error also fails the next probe.
             return Result.LEADER_LOST;
@@ -129,45 +72,36 @@ final class ReadProber implements AutoCloseable {
     }
 
     /** A leader that has just started fails every lookup until it has loaded the metadata of its tiered segments. */
-    private Result afterError(TopicPartition partition, int leader, CommandException failure) {
-        Optional<Long> latestTiered = offset(kafka.admin(), partition, OffsetSpec.latestTiered());
-        if (latestTiered.isEmpty() || leaderOf(partition) != leader) {
+    private Result afterError(Replica leader, boolean isRetriable) {
+        Optional<Long> latestTiered = stillTells(leader, OffsetKind.LATEST_TIERED);
+        if (latestTiered.isEmpty()) {
             return Result.NOTHING_TO_READ;
         }
+        String topic = leader.partition().topic();
         boolean isLoading = latestTiered.get() < 0
-                && kafka.settings(List.of(partition.topic()))
-                        .apply(partition.topic())
-                        .uploadsEnabled();
-        return isLoading || failure.getCause() instanceof RetriableException ? Result.NOT_READY : Result.FAILED;
+                && leaders.kafka.settings(List.of(topic)).apply(topic).uploadsEnabled();
+        return isLoading || isRetriable ? Result.NOT_READY : Result.FAILED;
+    }
+
+    /** Returns an offset if the broker answers, and still leads the partition. */
+    private Optional<Long> stillTells(Replica leader, OffsetKind kind) {
+        return offset(leader, kind).known().filter(known -> leaderOf(leader.partition()) == leader.broker());
     }
 
     private int leaderOf(TopicPartition partition) {
-        return KafkaClients.leaders(kafka.describe(List.of(partition.topic()))).getOrDefault(partition, -1);
+        Assignment assignment =
+                leaders.replicas.assignments(List.of(partition.topic())).get(partition);
+        return assignment == null ? -1 : assignment.leader();
     }
 
-    /** Returns an offset that the leader knows without a remote read, or empty if the leader does not return one. */
-    private Optional<Long> offset(Admin admin, TopicPartition partition, OffsetSpec which) {
-        return lookUp(admin, partition, which).map(ListOffsetsResultInfo::offset);
+    /** Returns an offset that the leader knows without a remote read. */
+    private Answer<Long> offset(Replica leader, OffsetKind kind) {
+        return lookUp(leader, kind.timestamp, leaders.kafka.requestTimeout()).map(ListOffsetsResultInfo::offset);
     }
 
-    private Optional<ListOffsetsResultInfo> lookUp(Admin admin, TopicPartition partition, OffsetSpec which) {
-        ListOffsetsOptions options = new ListOffsetsOptions().timeoutMs(ORDINARY_TIMEOUT_MS);
-        try {
-            return Optional.of(kafka.get(
-                    "list the offsets of " + partition,
-                    admin.listOffsets(Map.of(partition, which), options).partitionResult(partition)));
-        } catch (CommandException e) {
-            if (e.getCause() instanceof RetriableException || e.getCause() instanceof UnsupportedVersionException) {
-                return Optional.empty();
-            }
-            throw e;
-        }
-    }
-
-    @Override
-    public void close() {
-        if (withoutRetries != null) {
-            withoutRetries.close(KafkaClients.CLOSE_TIMEOUT);
-        }
+    private Answer<ListOffsetsResultInfo> lookUp(Replica leader, long timestamp, Duration timeout) {
+        return Objects.requireNonNull(leaders.replicas
+                .askAsConsumer(Set.of(leader), timestamp, IsolationLevel.READ_UNCOMMITTED, timeout)
+                .get(leader));
     }
 }

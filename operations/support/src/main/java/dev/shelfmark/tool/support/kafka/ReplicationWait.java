@@ -27,11 +27,11 @@ public record ReplicationWait(KafkaClients kafka, String topic, long firstProduc
      */
     public Map<TopicPartition, LogRange> await(Map<TopicPartition, Long> firstOffsets, Deadline deadline) {
         String action = "describe the producers of " + topic;
-        KafkaClients.Led led = kafka.awaitLeaders(action, firstOffsets.keySet());
-        var options = new DescribeProducersOptions().timeoutMs(led.timeoutMs());
+
+        var options = new DescribeProducersOptions().timeoutMs(kafka.awaitLeaders(firstOffsets.keySet()));
         var producers = kafka.get(
                 action,
-                kafka.admin().describeProducers(led.partitions(), options).all());
+                kafka.admin().describeProducers(firstOffsets.keySet(), options).all());
         Map<TopicPartition, LogRange> ranges = new HashMap<>();
         BooleanSupplier isReplicated = () -> {
             checkpoint.run();

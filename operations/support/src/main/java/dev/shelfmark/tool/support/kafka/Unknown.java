@@ -21,13 +21,13 @@ public record Unknown(Cause cause, String why) {
         NO_LEADER,
         /** The controller does not count the broker as running. */
         DOWN,
-        /** The broker should be running, but has not answered in time. */
+        /** The broker should be running, but has not answered in time, or has asked us to try again. */
         SILENT,
         /** The broker does not hold the partition, which is normal for a moment after a reassignment. */
         NO_LOG,
         /** The broker's version of Kafka does not know the question. */
         TOO_OLD,
-        /** The broker has answered with an error. */
+        /** The broker has answered with an error that lasts. */
         FAILED
     }
 
@@ -36,15 +36,20 @@ public record Unknown(Cause cause, String why) {
         return new Answer<>(Optional.empty(), Optional.of(this));
     }
 
+    /** Whether waiting may bring an answer. */
+    boolean mayPass() {
+        return cause != Cause.DELETED && cause != Cause.TOO_OLD && cause != Cause.FAILED;
+    }
+
     /**
      * Returns the error of a command that cannot do without the answer. It is {@linkplain CommandException#isRetriable
-     * retriable} if waiting may help.
+     * retriable} if this {@link #mayPass}.
      *
      * @param action completes "cannot"
      */
     public CommandException failure(String action) {
-        boolean lasts = cause == Cause.TOO_OLD || cause == Cause.FAILED;
+
         return CommandException.kafka(
-                "cannot " + action + ", because " + why, lasts ? null : new TimeoutException(why));
+                "cannot " + action + ", because " + why, mayPass() ? new TimeoutException(why) : null);
     }
 }

@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
@@ -105,13 +104,7 @@ public final class BrokerStandIn implements AutoCloseable {
     /** The error with which the broker answers a lookup of a topic. */
     public final Map<String, Errors> topicErrors = new ConcurrentHashMap<>();
 
-    /** The error that comes with each partition of a topic that has a leader. Only a lookup of leaders heeds it. */
-    public final Map<String, Errors> partitionErrors = new ConcurrentHashMap<>();
-
     public final Multiset<ApiKeys> requests = ConcurrentHashMultiset.create();
-
-    /** The time limit of each request for offsets. */
-    public final List<Integer> timeoutsMs = new CopyOnWriteArrayList<>();
 
     /** Runs after a request has been counted, and before it is answered. */
     public volatile Consumer<ApiKeys> onRequest = request -> {};
@@ -234,20 +227,18 @@ public final class BrokerStandIn implements AutoCloseable {
             return topic.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
         }
         topic.setErrorCode(topicErrors.getOrDefault(name, Errors.NONE).code());
-        Errors ifLed = partitionErrors.getOrDefault(name, Errors.NONE);
         for (int leader : ofTopic) {
             topic.partitions()
                     .add(new MetadataResponsePartition()
                             .setPartitionIndex(topic.partitions().size())
-                            .setErrorCode((leader == NO_LEADER ? Errors.LEADER_NOT_AVAILABLE : ifLed).code())
+                            .setErrorCode((leader == NO_LEADER ? Errors.LEADER_NOT_AVAILABLE : Errors.NONE).code())
                             .setLeaderId(leader)
-                            .setReplicaNodes(List.of(1)));
+                            .setReplicaNodes(List.of(leader == NO_LEADER ? 1 : leader)));
         }
         return topic.setTopicId(new Uuid(1, name.hashCode())).setIsInternal(Topic.isInternal(name));
     }
 
     private ApiMessage offsets(ListOffsetsRequestData request) {
-        timeoutsMs.add(request.timeoutMs());
         ListOffsetsResponseData offsets = new ListOffsetsResponseData();
         request.topics()
                 .forEach(topic -> offsets.topics()

@@ -17,7 +17,6 @@ import java.util.Properties;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.Errors;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -102,14 +101,13 @@ final class MissingLeadersTest {
     }
 
     @Test
-    void aLeaderThatComesBackIsAskedWithinTheRestOfTheTime() {
+    void aLeaderThatComesBackIsAsked() {
         afterSomeLookups(() -> broker.leaders.put("orders", List.of(1, 1)));
 
         try (Brokers brokers = connect(LONG_MS)) {
             assertThat(brokers.logRanges(Set.of(SECOND)))
                     .isEqualTo(Map.of(SECOND, new LogRange(BrokerStandIn.START, -1, BrokerStandIn.END)));
         }
-        assertThat(broker.timeoutsMs).hasSize(2).first().matches(left -> left < LONG_MS - 1_000);
     }
 
     @Test
@@ -121,13 +119,13 @@ final class MissingLeadersTest {
         }
     }
 
-    /** The leadership can move to such a broker after we have seen a leader. */
+    /** The leadership can move to a broker that the metadata does not list for our listener. */
     @Test
     void aLeaderThatLacksOurListenerIsNotTakenForADeletedTopic() {
-        broker.partitionErrors.put("orders", Errors.LISTENER_NOT_FOUND);
+        broker.leaders.put("orders", List.of(7));
 
-        try (Brokers brokers = connect(LONG_MS)) {
-            assertFails(() -> brokers.logRanges(Set.of(FIRST)), "list the offsets of orders-0");
+        try (Brokers brokers = connect(SHORT_MS)) {
+            assertFails(() -> brokers.logRanges(Set.of(FIRST)), "there is no leader for orders-0");
         }
     }
 
