@@ -102,8 +102,8 @@ final class HistoryFeed {
                 .anyMatch(change -> outdated.contains(change.partition().cluster()));
         if (!hasMore) {
             Warnings.requireNone(outdated.stream()
-                    .map(id -> "The catalogue is not the source of truth of cluster " + id
-                            + ", so its history may have ended.")
+                    .map(id -> "The rows of cluster " + id
+                            + " may be out of date, because the catalogue is not its source of truth.")
                     .toList());
         }
         return new Changes(changes, new FeedPosition(from.filter(), inUse, cursors).text(), hasMore);
