@@ -15,7 +15,6 @@ import dev.shelfmark.servers.ChildProcess;
 import io.strimzi.api.kafka.model.kafka.KafkaClusterSpec;
 import io.strimzi.api.kafka.model.kafka.KafkaResources;
 import io.strimzi.api.kafka.model.kafka.KafkaSpec;
-import io.strimzi.api.kafka.model.user.KafkaUserAuthorizationSimple;
 import io.strimzi.api.kafka.model.user.KafkaUserSpec;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -269,20 +268,13 @@ class ManifestsTest {
                 .containsPattern("/shelfmark-plugins:\\d");
     }
 
-    /** On an open cluster, the first ACL of a resource shuts out everybody else. */
     @Test
-    void theUserGetsAclsOnlyOnceTheyAreUncommented() throws IOException {
-        assertThat(STRICT.treeToValue(release.manifest("user.yaml").get("spec"), KafkaUserSpec.class)
-                        .getAuthorization())
-                .isNull();
-
+    void strimzisModelHasTheAclsThatTheUserCanUncomment() throws IOException {
         String uncommented = Files.readString(release.manifests().resolve("user.yaml"))
                 .replaceAll("(?m)^  #(authorization|  )", "  $1");
         assertThat(STRICT.treeToValue(new YAMLMapper().readTree(uncommented).get("spec"), KafkaUserSpec.class)
                         .getAuthorization())
-                .isInstanceOfSatisfying(
-                        KafkaUserAuthorizationSimple.class,
-                        simple -> assertThat(simple.getAcls()).hasSize(3));
+                .isNotNull();
     }
 
     @Test

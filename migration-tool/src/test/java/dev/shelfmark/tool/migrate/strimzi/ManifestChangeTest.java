@@ -341,4 +341,14 @@ final class ManifestChangeTest {
 
         assertThat(Manifests.read(path).apiVersion()).endsWith("v1");
     }
+
+    /** On an open cluster, the first ACL of a resource shuts out everybody else. */
+    @Test
+    void theShippedUserHasAclsOnlyOnceTheyAreUncommented() throws IOException {
+        String user = Files.readString(Path.of("../distribution/kubernetes/user.yaml"));
+
+        assertThat(yaml(user).get("spec").has("authorization")).isFalse();
+        assertThat(yaml(user.replaceAll("(?m)^  #(authorization|  )", "  $1")).at("/spec/authorization/acls"))
+                .hasSize(3);
+    }
 }
