@@ -2,11 +2,11 @@ package dev.shelfmark.tool.assess;
 
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.tool.support.kafka.Assignment;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -77,24 +77,23 @@ final class Estimates {
         Map<Integer, Assessment.BrokerHeap> heaps = new TreeMap<>();
         layout.knownBrokers().forEach(broker -> heaps.put(broker, new Assessment.BrokerHeap(broker, 0, 0, 0)));
         for (ClusterLayout.Topic topic : layout.topics()) {
-            for (ClusterLayout.Partition partition : topic.partitions()) {
+            topic.partitions().forEach((name, partition) -> {
                 LiveTotals totals =
-                        byKey.get(new PartitionKey(clusterId, KafkaMapping.uuid(topic.id()), partition.number()));
+                        byKey.get(new PartitionKey(clusterId, KafkaMapping.uuid(topic.id()), name.partition()));
                 if (totals != null) {
                     partition
                             .replicas()
                             .forEach(broker ->
                                     heaps.computeIfPresent(broker, (id, heap) -> add(heap, partition, totals)));
                 }
-            }
+            });
         }
         return List.copyOf(heaps.values());
     }
 
-    private static Assessment.BrokerHeap add(
-            Assessment.BrokerHeap heap, ClusterLayout.Partition partition, LiveTotals totals) {
+    private static Assessment.BrokerHeap add(Assessment.BrokerHeap heap, Assignment partition, LiveTotals totals) {
         long custom = totals.withCustomMetadata() * HEAP_PER_CUSTOM_METADATA + totals.customMetadataBytes();
-        boolean leads = Objects.equals(partition.leader(), heap.broker());
+        boolean leads = partition.leader() == heap.broker();
         return new Assessment.BrokerHeap(
                 heap.broker(),
                 heap.segments() + totals.live(),
@@ -114,9 +113,9 @@ final class Estimates {
         long recent = Math.round(uploadsPerDay * EventCounter.RECENT.toDays());
         long rows = liveSegments + recent;
         long brokers = layout.knownBrokers().size();
-        List<ClusterLayout.Partition> partitions = layout.topics().stream()
+        List<Assignment> partitions = layout.topics().stream()
                 .filter(ClusterLayout.Topic::tiered)
-                .flatMap(topic -> topic.partitions().stream())
+                .flatMap(topic -> topic.partitions().values().stream())
                 .toList();
         long replicas = partitions.stream()
                 .mapToLong(partition -> partition.replicas().size())

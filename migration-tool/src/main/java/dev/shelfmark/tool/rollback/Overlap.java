@@ -1,11 +1,9 @@
 package dev.shelfmark.tool.rollback;
 
-import dev.shelfmark.catalogue.rules.SmallestCover;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.check.snapshot.RecordSet;
 import dev.shelfmark.tool.support.log.CountedLog;
 import dev.shelfmark.tool.support.log.LeaderLog;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -19,28 +17,24 @@ import org.apache.kafka.common.TopicIdPartition;
  */
 record Overlap(TopicIdPartition partition, LeaderLog log, List<SegmentRecord> segments) {
 
-    /** Returns the segments that Kafka's own manager counts towards {@code retention.bytes}, and the plugin does not. */
-    List<SegmentRecord> secondCopies() {
-        return SmallestCover.OF_ROWS.secondCopies(segments.stream(), log.start());
-    }
-
+    /** Returns what Kafka's own manager counts towards {@code retention.bytes}, and the plugin does not. */
     long bytesOfSecondCopies() {
-        return CountedLog.bytesOf(secondCopies());
+        return CountedLog.bytesOf(segments)
+                - CountedLog.withPlugin(segments, log.start(), 0).bytes();
     }
 
     /** Returns the finished segments whose records the smallest cover of intact segments has, in every epoch. */
     List<SegmentRecord> dispensable(Predicate<SegmentRecord> isIntact) {
-        List<SegmentRecord> intact = segments.stream()
-                .filter(SegmentRecord::finished)
-                .filter(isIntact)
-                .toList();
-        Set<SegmentRecord> kept = new HashSet<>(intact);
-        SmallestCover.OF_ROWS.secondCopies(intact.stream(), log.start()).forEach(kept::remove);
+        List<SegmentRecord> intact =
+                segments.stream().filter(isIntact.and(SegmentRecord::finished)).toList();
+        Set<SegmentRecord> kept =
+                Set.copyOf(CountedLog.withPlugin(intact, log.start(), 0).segments());
         RecordSet records = new RecordSet();
         kept.forEach(records::add);
         return segments.stream()
                 .filter(segment -> segment.finished() && !kept.contains(segment))
-                .filter(segment -> records.covers(segment, log.start()))
+                // A late leader may report too high a log start offset, so the records below it need a copy too.
+                .filter(segment -> records.covers(segment, 0))
                 .toList();
     }
 

@@ -46,7 +46,7 @@ final class OverlapSearch {
                 found.add(new Overlap(partition, log, segments).keeping(log::contains));
             }
         });
-        found.removeIf(overlap -> overlap.secondCopies().isEmpty());
+        found.removeIf(overlap -> overlap.bytesOfSecondCopies() == 0);
         return found;
     }
 }

@@ -170,7 +170,7 @@ public final class RollbackCommand extends ToolCommand {
     private static boolean replicatesTieredTopics(Migration run) {
         return run.readLayout().topics().stream()
                 .filter(ClusterLayout.Topic::tiered)
-                .flatMap(topic -> topic.partitions().stream())
+                .flatMap(topic -> topic.partitions().values().stream())
                 .anyMatch(partition -> partition.replicas().size() > 1);
     }
 

@@ -233,6 +233,18 @@ class RollbackLossesTest extends MigratingCluster {
         assertKafkaHasOnly(all);
     }
 
+    /** The leader may be a late replica, whose cure brings back the offsets 0 to 11. */
+    @Test
+    void theOnlyCopyOfRecordsBelowTheLogStartStays() throws IOException {
+        nameTheBucket();
+        List<SegmentRecord> all = List.of(tier(0, 19), tier(10, 19));
+        shell.logStart("orders", 0, 12, 0);
+
+        rollback().exits(0);
+
+        assertKafkaHasOnly(all);
+    }
+
     /** No row has epoch 1, which holds the offsets 10 to 29 of the log. */
     @Test
     void anEpochThatIsNotTieredYetShowsThatASegmentIsAbandoned() throws IOException {

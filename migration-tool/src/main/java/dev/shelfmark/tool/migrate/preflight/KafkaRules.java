@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.migrate.preflight;
 
+import com.google.common.collect.Maps;
 import dev.shelfmark.tool.migrate.run.Goal;
 import dev.shelfmark.tool.migrate.run.Migration;
 import dev.shelfmark.tool.migrate.run.MigrationOptions;
@@ -10,9 +11,9 @@ import dev.shelfmark.tool.migrate.shared.Obstacle.Kind;
 import dev.shelfmark.tool.migrate.shared.Obstacles;
 import dev.shelfmark.tool.migrate.strimzi.KafkaResource;
 import dev.shelfmark.tool.support.kafka.Acls;
+import dev.shelfmark.tool.support.kafka.Assignment;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
-import dev.shelfmark.tool.support.kafka.ClusterLayout.Partition;
 import dev.shelfmark.tool.support.kafka.ClusterLayout.Topic;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 
 /**
@@ -140,7 +142,7 @@ public final class KafkaRules {
     }
 
     private List<Obstacle> leaders(Topic topic) {
-        List<String> leaderless = partitions(topic, partition -> partition.leader() == null);
+        List<TopicPartition> leaderless = partitions(topic, partition -> !partition.hasLeader());
         if (!leaderless.isEmpty()) {
             String otherwise = goal == Goal.IMPORT || goal == Goal.CUTOVER
                     ? "follow " + Migration.RECOVERY_GUIDE
@@ -152,9 +154,9 @@ public final class KafkaRules {
         }
         long minimum = topic.settings() == null ? 1 : topic.settings().minInSyncReplicas();
         // Brokers cap min.insync.replicas at the partition's number of replicas.
-        List<String> tooFew = partitions(
+        List<TopicPartition> tooFew = partitions(
                 topic,
-                partition -> partition.inSync()
+                partition -> partition.inSync().size()
                         < Math.min(minimum, partition.replicas().size()));
         if (tooFew.isEmpty()) {
             return List.of();
@@ -170,7 +172,7 @@ public final class KafkaRules {
      * cutover marker while only one broker was running.
      */
     private Optional<Obstacle> singleReplica(Topic topic) {
-        List<String> single =
+        List<TopicPartition> single =
                 partitions(topic, partition -> partition.replicas().size() == 1);
         if (goal != Goal.ROLLBACK || single.isEmpty() || layout.knownBrokers().size() == 1) {
             return Optional.empty();
@@ -182,11 +184,8 @@ public final class KafkaRules {
                 "Add replicas with kafka-reassign-partitions.sh"));
     }
 
-    private static List<String> partitions(Topic topic, Predicate<Partition> such) {
-        return topic.partitions().stream()
-                .filter(such)
-                .map(partition -> topic.name() + "-" + partition.number())
-                .toList();
+    private static List<TopicPartition> partitions(Topic topic, Predicate<Assignment> such) {
+        return List.copyOf(Maps.filterValues(topic.partitions(), such::test).keySet());
     }
 
     private List<Obstacle> settings(TopicInfo settings) {
@@ -219,9 +218,9 @@ public final class KafkaRules {
                             + " or brokers for the hidden topics",
                     Acls.ADVICE));
         }
-        List<String> leaderless = layout.topics().stream()
+        List<TopicPartition> leaderless = layout.topics().stream()
                 .filter(Topic::tiered)
-                .flatMap(topic -> partitions(topic, partition -> partition.leader() == null).stream())
+                .flatMap(topic -> partitions(topic, partition -> !partition.hasLeader()).stream())
                 .toList();
         if (!leaderless.isEmpty() && goal != Goal.MARKER) {
             found.add(Obstacle.error(

@@ -7,6 +7,7 @@ import dev.shelfmark.tool.migrate.run.Migration;
 import dev.shelfmark.tool.migrate.shared.BrokerInstructions;
 import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.tool.support.kafka.Acls;
+import dev.shelfmark.tool.support.kafka.Assignment;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -206,13 +208,13 @@ final class RollingRestart {
         for (ClusterLayout.Topic topic : run.kafka.layout().topics()) {
             // Without the topic's settings, we assume the usual value.
             long needed = topic.settings() == null ? 2 : topic.settings().minInSyncReplicas();
-            for (ClusterLayout.Partition partition : topic.partitions()) {
+            for (Map.Entry<TopicPartition, Assignment> each : topic.partitions().entrySet()) {
+                Assignment partition = each.getValue();
                 Set<Integer> holders = Sets.intersection(left, Set.copyOf(partition.replicas()));
                 if (!holders.isEmpty()
-                        && partition.inSync()
+                        && partition.inSync().size()
                                 <= Math.min(needed, partition.replicas().size() - 1)) {
-                    return Optional.of("a restart of broker " + list(holders) + " would leave " + topic.name() + "-"
-                            + partition.number()
+                    return Optional.of("a restart of broker " + list(holders) + " would leave " + each.getKey()
                             + " with fewer than min.insync.replicas, so that writes with acks=all fail meanwhile");
                 }
             }

@@ -92,7 +92,7 @@ record StartedNodes(NewCluster cluster, Plan plan, String forKafkasTools) {
         var described = cluster.call(
                 "describe the topics",
                 () -> cluster.admin().describeTopics(names).allTopicNames());
-        Set<TopicPartition> led = KafkaClients.leaders(described.values()).keySet();
+        Set<TopicPartition> led = KafkaClients.led(described.values());
         return plan.partitions().stream()
                 .filter(partition -> !led.contains(partition.name()))
                 .toList();

@@ -76,12 +76,9 @@ public interface Brokers extends Leaders, AutoCloseable {
      */
     default Optional<String> whyTooOldFor(String task, ClusterLayout layout) {
         Map<Integer, TopicPartition> oneLedByEach = new TreeMap<>();
-        for (ClusterLayout.Topic topic : layout.topics()) {
-            topic.partitions().stream()
-                    .filter(partition -> partition.leader() != null)
-                    .forEach(partition -> oneLedByEach.putIfAbsent(
-                            partition.leader(), new TopicPartition(topic.name(), partition.number())));
-        }
+        layout.topics()
+                .forEach(topic ->
+                        topic.partitions().forEach((name, each) -> oneLedByEach.putIfAbsent(each.leader(), name)));
         var answers = askLeaders(Set.copyOf(oneLedByEach.values()), OffsetKind.LATEST_TIERED);
         oneLedByEach
                 .values()

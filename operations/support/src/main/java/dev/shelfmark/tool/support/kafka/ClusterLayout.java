@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +35,7 @@ public record ClusterLayout(
             String name,
             Uuid id,
             boolean internal,
-            List<Partition> partitions,
+            Map<TopicPartition, Assignment> partitions,
             Set<AclOperation> allowed,
             @Nullable TopicInfo settings) {
 
@@ -45,17 +46,9 @@ public record ClusterLayout(
 
         /** Returns whether every partition has a leader. Otherwise, a request for the topic's offsets times out. */
         public boolean hasLeaders() {
-            return partitions.stream().allMatch(partition -> partition.leader() != null);
+            return partitions.values().stream().allMatch(Assignment::hasLeader);
         }
     }
-
-    /**
-     * A partition with its replicas.
-     *
-     * @param leader null if it has none
-     * @param inSync the number of in-sync replicas
-     */
-    public record Partition(int number, @Nullable Integer leader, List<Integer> replicas, int inSync) {}
 
     /** Returns the topic of Kafka's own manager, if this login sees it. */
     public Optional<Topic> metadataTopic() {
@@ -70,7 +63,7 @@ public record ClusterLayout(
      */
     public Set<Integer> knownBrokers() {
         Set<Integer> brokers = new TreeSet<>(registeredBrokers.keySet());
-        topics.forEach(topic -> topic.partitions().forEach(partition -> brokers.addAll(partition.replicas())));
+        topics.forEach(topic -> topic.partitions().values().forEach(partition -> brokers.addAll(partition.replicas())));
         return brokers;
     }
 

@@ -46,8 +46,7 @@ public record FetchProbe(Result result, long firstOffset, String detail) {
         this(result, Long.MAX_VALUE, detail);
     }
 
-    static FetchProbe send(KafkaClients kafka, TopicIdPartition partition, long offset) {
-        Node leader = kafka.leaderOf(partition.topicPartition());
+    static FetchProbe send(DirectRequests direct, Node leader, TopicIdPartition partition, long offset) {
         if (leader.isEmpty()) {
             return new FetchProbe(Result.UNKNOWN, "the partition has no leader");
         }
@@ -57,8 +56,7 @@ public record FetchProbe(Result result, long firstOffset, String detail) {
                 ApiKeys.FETCH.latestVersion(false), FETCH_WAIT_MS, 1, Map.of(partition.topicPartition(), wanted));
         FetchProbe late = new FetchProbe(Result.UNKNOWN, "broker " + leader.id() + " has not answered in time");
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            Optional<FetchProbe> answer = kafka.direct
-                    .send(leader, fetch, TIMEOUT)
+            Optional<FetchProbe> answer = direct.send(leader, fetch, TIMEOUT)
                     .map(response -> interpret((FetchResponse) response, offset))
                     .orElse(Optional.of(late));
             if (answer.isPresent()) {

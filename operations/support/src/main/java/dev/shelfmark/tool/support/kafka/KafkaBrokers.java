@@ -19,6 +19,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Future;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -111,25 +112,21 @@ public final class KafkaBrokers extends KafkaLeaders implements Brokers {
 
     @Override
     public Map<Uuid, TopicInfo> topics() {
-        return readTopics(kafka::settings);
+        return readTopics(KafkaClients::fail);
     }
 
     @Override
     public Map<Uuid, TopicInfo> topics(Consumer<String> denied) {
-        Map<Uuid, TopicInfo> topics =
-                readTopics(names -> kafka.settings(names, (name, failure) -> withoutSettings.add(name)));
+        Map<Uuid, TopicInfo> topics = readTopics((name, failure) -> withoutSettings.add(name));
         withoutSettings.forEach(denied);
         return topics;
     }
 
-    private Map<Uuid, TopicInfo> readTopics(Function<Set<String>, Function<String, TopicInfo>> readSettings) {
-        Map<String, TopicListing> listed = new HashMap<>(kafka.topics());
-        listed.keySet().removeAll(withoutSettings);
-        Function<String, TopicInfo> settings = readSettings.apply(listed.keySet());
-        listed.keySet().removeAll(withoutSettings);
-        Map<Uuid, TopicInfo> topics = new HashMap<>();
-        listed.forEach((name, topic) -> topics.put(topic.topicId(), settings.apply(name)));
-        return topics;
+    private Map<Uuid, TopicInfo> readTopics(BiConsumer<String, CommandException> denied) {
+        Map<String, TopicListing> listed = Maps.filterKeys(kafka.topics(), name -> !withoutSettings.contains(name));
+        Function<String, TopicInfo> settings = kafka.settings(listed.keySet(), denied);
+        return listed.values().stream()
+                .collect(Collectors.toMap(TopicListing::topicId, topic -> settings.apply(topic.name())));
     }
 
     @Override
@@ -198,10 +195,10 @@ public final class KafkaBrokers extends KafkaLeaders implements Brokers {
     }
 
     private static TopicStatus present(TopicDescription topic) {
-        return new TopicStatus(
-                Presence.PRESENT,
-                KafkaClients.leaders(List.of(topic)).entrySet().stream()
-                        .collect(Collectors.toMap(led -> led.getKey().partition(), Map.Entry::getValue)));
+        Map<Integer, Integer> leaders = new HashMap<>();
+        Maps.filterValues(Assignment.of(topic), Assignment::hasLeader)
+                .forEach((name, led) -> leaders.put(name.partition(), led.leader()));
+        return new TopicStatus(Presence.PRESENT, leaders);
     }
 
     @Override
@@ -211,7 +208,7 @@ public final class KafkaBrokers extends KafkaLeaders implements Brokers {
 
     @Override
     public Set<TopicIdPartition> leaderlessTieredPartitions() {
-        return tieredPartitions(assignment -> assignment.leader() < 0);
+        return tieredPartitions(assignment -> !assignment.hasLeader());
     }
 
     private Set<TopicIdPartition> tieredPartitions(Predicate<Assignment> wanted) {
@@ -226,7 +223,6 @@ public final class KafkaBrokers extends KafkaLeaders implements Brokers {
 
     @Override
     public Map<Integer, Boolean> registeredBrokers() {
-
         var withFenced = admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true));
         Map<Integer, Boolean> brokers = new TreeMap<>();
         kafka.getUnless(UnsupportedVersionException.class, "list the brokers", withFenced.nodes())
@@ -279,7 +275,7 @@ public final class KafkaBrokers extends KafkaLeaders implements Brokers {
 
     @Override
     public FetchProbe fetch(TopicIdPartition partition, long offset) {
-        return FetchProbe.send(kafka, partition, offset);
+        return FetchProbe.send(kafka.direct, replicas.leaderOf(partition.topicPartition()), partition, offset);
     }
 
     @Override

@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,7 +30,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
@@ -44,7 +42,6 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
@@ -333,35 +330,16 @@ public final class KafkaClients implements AutoCloseable {
         return (int) TimeUnit.NANOSECONDS.toMillis(Math.max(LEAST_NANOS, limit.nanosLeft()));
     }
 
-    /** Returns a partition's leader, which is {@linkplain Node#isEmpty empty} if there is none. */
-    Node leaderOf(TopicPartition partition) {
-        return describe(List.of(partition.topic())).stream()
-                .flatMap(topic -> topic.partitions().stream())
-                .filter(info -> info.partition() == partition.partition())
-                .findAny()
-                .map(TopicPartitionInfo::leader)
-                .orElse(Node.noNode());
-    }
-
     /** A topic's partitions, in order. */
     public static List<TopicPartition> partitions(TopicDescription topic) {
-        return IntStream.range(0, topic.partitions().size())
-                .mapToObj(number -> new TopicPartition(topic.name(), number))
-                .toList();
+        return List.copyOf(Assignment.of(topic).keySet());
     }
 
-    /** The leader of each partition of these topics that has one. */
-    public static Map<TopicPartition, Integer> leaders(Collection<TopicDescription> topics) {
-        Map<TopicPartition, Integer> leaders = new HashMap<>();
-        for (TopicDescription topic : topics) {
-            for (TopicPartitionInfo partition : topic.partitions()) {
-                Node leader = partition.leader();
-                if (leader != null && !leader.isEmpty()) {
-                    leaders.put(new TopicPartition(topic.name(), partition.partition()), leader.id());
-                }
-            }
-        }
-        return leaders;
+    /** The partitions of these topics that have a leader. */
+    public static Set<TopicPartition> led(Collection<TopicDescription> topics) {
+        return topics.stream()
+                .flatMap(topic -> Maps.filterValues(Assignment.of(topic), Assignment::hasLeader).keySet().stream())
+                .collect(Collectors.toSet());
     }
 
     /** Runs {@code reading} with a new consumer that has no group, and uses the additional settings in {@code more}. */

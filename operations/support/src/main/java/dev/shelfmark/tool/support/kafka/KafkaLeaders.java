@@ -106,7 +106,7 @@ public class KafkaLeaders implements Leaders {
                     Set<Replica> leaders = new HashSet<>();
                     for (TopicPartition partition : open) {
                         Assignment assignment = assignments.get(partition);
-                        if (assignment != null && assignment.leader() >= 0) {
+                        if (assignment != null && assignment.hasLeader()) {
                             leaders.add(new Replica(partition, assignment.leader()));
                         } else {
                             answers.put(
@@ -200,7 +200,7 @@ public class KafkaLeaders implements Leaders {
     public Map<TopicPartition, Map<Integer, Long>> replicaSizes(String topic) {
         // A broker outside the ISR may be down, and a request to it would wait for the whole timeout.
         var sizes = sizesOn(replicas.assignments(List.of(topic)).values().stream()
-                .filter(assignment -> assignment.leader() >= 0)
+                .filter(Assignment::hasLeader)
                 .flatMap(assignment -> assignment.inSync().stream()));
         return Maps.filterKeys(sizes, partition -> partition.topic().equals(topic));
     }

@@ -24,7 +24,6 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
@@ -63,27 +62,17 @@ final class KafkaReplicas implements Replicas {
     public Map<TopicPartition, Assignment> assignments(Collection<String> topics) {
         nodes.clear();
         Map<TopicPartition, Assignment> assignments = new HashMap<>();
-        List<TopicDescription> described = kafka.describe(topics);
-        Map<TopicPartition, Integer> leaders = KafkaClients.leaders(described);
-        for (TopicDescription topic : described) {
-            for (TopicPartitionInfo info : topic.partitions()) {
-                TopicPartition partition = new TopicPartition(topic.name(), info.partition());
-                info.replicas().forEach(node -> nodes.put(node.id(), node));
-                assignments.put(
-                        partition,
-                        new Assignment(
-                                topic.topicId(),
-                                leaders.getOrDefault(partition, -1),
-                                info.replicas().stream().map(Node::id).toList(),
-                                ids(info.isr()),
-                                info.elr() == null ? Set.of() : ids(info.elr())));
-            }
+        for (TopicDescription topic : kafka.describe(topics)) {
+            assignments.putAll(Assignment.of(topic));
+            topic.partitions().forEach(info -> info.replicas().forEach(node -> nodes.put(node.id(), node)));
         }
         return assignments;
     }
 
-    private static Set<Integer> ids(List<Node> brokers) {
-        return brokers.stream().map(Node::id).collect(Collectors.toSet());
+    /** Looks up a partition's leader, whose id is -1 if there is none. */
+    Node leaderOf(TopicPartition partition) {
+        Assignment assignment = assignments(List.of(partition.topic())).get(partition);
+        return nodes.getOrDefault(assignment == null ? -1 : assignment.leader(), Node.noNode());
     }
 
     /** A follower answers only if the request has Kafka's replica id for debugging. */

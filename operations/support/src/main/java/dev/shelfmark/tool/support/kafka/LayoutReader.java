@@ -14,8 +14,6 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.common.Node;
-import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -44,7 +42,7 @@ final class LayoutReader {
                         topic.name(),
                         topic.topicId(),
                         topic.isInternal(),
-                        topic.partitions().stream().map(LayoutReader::partition).toList(),
+                        Assignment.of(topic),
                         allowed(topic),
                         readable.contains(topic.name()) ? settings.apply(topic.name()) : null))
                 .toList();
@@ -62,15 +60,11 @@ final class LayoutReader {
 
     /** See {@link Brokers#brokersOutOfSync}. */
     Set<Integer> brokersOutOfSync() {
-        Set<Integer> brokers = new TreeSet<>();
-        for (TopicDescription topic : describeAll()) {
-            for (TopicPartitionInfo partition : topic.partitions()) {
-                partition.replicas().stream()
-                        .filter(replica -> !partition.isr().contains(replica))
-                        .forEach(replica -> brokers.add(replica.id()));
-            }
-        }
-        return brokers;
+        return describeAll().stream()
+                .flatMap(topic -> Assignment.of(topic).values().stream())
+                .flatMap(each ->
+                        each.replicas().stream().filter(broker -> !each.inSync().contains(broker)))
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     private Presence presence(String topic) {
@@ -93,14 +87,5 @@ final class LayoutReader {
     /** If the brokers do not list the authorized operations, all are assumed. A forbidden request then fails later. */
     private static Set<AclOperation> allowed(TopicDescription topic) {
         return Objects.requireNonNullElse(topic.authorizedOperations(), EnumSet.allOf(AclOperation.class));
-    }
-
-    private static ClusterLayout.Partition partition(TopicPartitionInfo partition) {
-        Node leader = partition.leader();
-        return new ClusterLayout.Partition(
-                partition.partition(),
-                leader == null || leader.isEmpty() ? null : leader.id(),
-                partition.replicas().stream().map(Node::id).toList(),
-                partition.isr().size());
     }
 }

@@ -31,7 +31,7 @@ public record OffsetsTopic(boolean isHidden, List<TopicPartition> partitions, Se
             return new OffsetsTopic(
                     false,
                     found.isEmpty() ? List.of() : KafkaClients.partitions(found.get(0)),
-                    KafkaClients.leaders(found).keySet());
+                    KafkaClients.led(found));
         } catch (CommandException e) {
             if (e.getCause() instanceof TopicAuthorizationException) {
                 return new OffsetsTopic(true, List.of(), Set.of());

@@ -19,7 +19,7 @@ record ReadProber(KafkaLeaders leaders) {
 
     /** See {@link Brokers#probe}. */
     ReadProbe probe(TopicPartition partition, long sinceMs, Set<Integer> spared) {
-        int id = leaderOf(partition);
+        int id = leaders.replicas.leaderOf(partition).id();
         Replica leader = new Replica(partition, id);
         // Ask for the local start first. It only ever rises, so a record below it cannot have been read from the disk.
         long localStart = id < 0 || spared.contains(id)
@@ -85,13 +85,9 @@ record ReadProber(KafkaLeaders leaders) {
 
     /** Returns an offset if the broker answers, and still leads the partition. */
     private Optional<Long> stillTells(Replica leader, OffsetKind kind) {
-        return offset(leader, kind).known().filter(known -> leaderOf(leader.partition()) == leader.broker());
-    }
-
-    private int leaderOf(TopicPartition partition) {
-        Assignment assignment =
-                leaders.replicas.assignments(List.of(partition.topic())).get(partition);
-        return assignment == null ? -1 : assignment.leader();
+        return offset(leader, kind)
+                .known()
+                .filter(known -> leaders.replicas.leaderOf(leader.partition()).id() == leader.broker());
     }
 
     /** Returns an offset that the leader knows without a remote read. */

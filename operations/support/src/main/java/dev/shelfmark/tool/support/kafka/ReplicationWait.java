@@ -42,8 +42,7 @@ public record ReplicationWait(KafkaClients kafka, String topic, long firstProduc
                             <= ranges.getOrDefault(each.getKey(), LogRange.UNKNOWN)
                                     .end());
         };
-        deadline.await(POLL, isReplicated);
-        if (!isReplicated.getAsBoolean()) {
+        if (!deadline.await(POLL, isReplicated)) {
             throw CommandException.kafka(
                     "the last records of " + topic
                             + " have not reached its in-sync replicas yet; run the command again",

@@ -604,7 +604,7 @@ public final class MemoryBrokers implements Brokers {
                 topic.name(),
                 id,
                 false,
-                layoutOf(LED_PARTITIONS, leader, replicas),
+                layoutOf(id, topic.name(), LED_PARTITIONS, leader, replicas),
                 EnumSet.allOf(AclOperation.class),
                 topic)));
         if (hasMetadataTopic()) {
@@ -614,7 +614,12 @@ public final class MemoryBrokers implements Brokers {
                     MetadataTopic.NAME,
                     topicId,
                     false,
-                    layoutOf(partitions.size(), metadataLeader, metadataReplicas == null ? replicas : metadataReplicas),
+                    layoutOf(
+                            topicId,
+                            MetadataTopic.NAME,
+                            partitions.size(),
+                            metadataLeader,
+                            metadataReplicas == null ? replicas : metadataReplicas),
                     allowed,
                     settings));
         }
@@ -624,13 +629,16 @@ public final class MemoryBrokers implements Brokers {
         return new ClusterLayout(Map.copyOf(registered), all, presence, hidden.isEmpty());
     }
 
-    private List<ClusterLayout.Partition> layoutOf(int count, @Nullable Integer ledBy, List<Integer> holders) {
-        int inSync = (int) holders.stream()
-                .filter(id -> registered.getOrDefault(id, false))
-                .count();
-        return IntStream.range(0, count)
-                .mapToObj(number -> new ClusterLayout.Partition(number, ledBy, holders, inSync))
-                .toList();
+    private Map<TopicPartition, Assignment> layoutOf(
+            Uuid id, String topic, int count, @Nullable Integer ledBy, List<Integer> holders) {
+        Set<Integer> inSync = holders.stream()
+                .filter(broker -> registered.getOrDefault(broker, false))
+                .collect(Collectors.toSet());
+        return Maps.toMap(
+                IntStream.range(0, count)
+                        .mapToObj(number -> new TopicPartition(topic, number))
+                        .toList(),
+                partition -> new Assignment(id, ledBy == null ? -1 : ledBy, holders, inSync, Set.of()));
     }
 
     @Override
