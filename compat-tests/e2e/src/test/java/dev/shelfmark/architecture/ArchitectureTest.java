@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -396,14 +397,12 @@ final class ArchitectureTest {
     }
 
     @Test
-    void onlyOnePackageAsksKafkaForOffsets() {
+    void noCommandListsOffsetsPastTheModel() {
         noClasses()
                 .that()
                 .resideInAPackage(TOOL)
-                .and()
-                .resideOutsideOfPackage("dev.shelfmark.tool.support.kafka")
                 .should()
-                .callMethodWhere(target(name("listOffsets")))
+                .callMethodWhere(target(name("listOffsets")).and(target(owner(assignableTo(Admin.class)))))
                 .check(PRODUCT);
     }
 

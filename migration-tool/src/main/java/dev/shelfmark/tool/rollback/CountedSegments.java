@@ -6,7 +6,6 @@ import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
-import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.migrate.comparison.PartitionSets;
 import dev.shelfmark.tool.migrate.run.Migration;
@@ -65,18 +64,8 @@ final class CountedSegments {
                         (key, index) -> each.accept(Objects.requireNonNull(byKey.get(key)), in(index)));
     }
 
-    List<SegmentRecord> read(TopicIdPartition partition) {
-        List<SegmentRecord> rows = new ArrayList<>();
-        store.read(run.key(partition), new Selection.All(), rows::add);
-        return counted(rows);
-    }
-
     List<SegmentRecord> in(PartitionIndex index) {
-        return counted(Utils.toList(index.list(Function.identity())));
-    }
-
-    private List<SegmentRecord> counted(List<SegmentRecord> rows) {
-        return rows.stream()
+        return Utils.toList(index.list(Function.<SegmentRecord>identity())).stream()
                 .filter(row ->
                         row.finished() || (countsDeletions && row.state() == SegmentState.DELETE_SEGMENT_STARTED))
                 .sorted(Comparator.comparingLong(SegmentRecord::startOffset))

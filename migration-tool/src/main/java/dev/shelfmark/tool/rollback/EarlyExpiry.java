@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.rollback;
 
+import com.google.common.collect.ImmutableMap;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.migrate.run.Migration;
 import dev.shelfmark.tool.migrate.run.TopicRules;
@@ -9,9 +10,9 @@ import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import dev.shelfmark.tool.support.log.CountedLog;
 import dev.shelfmark.tool.support.log.RetentionLimits;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -51,37 +52,30 @@ final class EarlyExpiry {
      */
     List<Obstacle> find(
             List<Overlap> overlaps, Set<SegmentRecord> ignored, Map<Uuid, TopicInfo> topics, String otherCure) {
-        List<Overlap> limited = overlaps.stream()
+        Map<TopicIdPartition, Overlap> limited = overlaps.stream()
                 .map(overlap -> overlap.keeping(row -> !ignored.contains(row)))
                 .filter(overlap -> overlap.bytesOfSecondCopies() > 0
                         && isLimited(topics.get(overlap.partition().topicId())))
-                .toList();
-        if (limited.isEmpty()) {
-            return List.of();
-        }
+                .collect(ImmutableMap.toImmutableMap(Overlap::partition, overlap -> overlap));
         Map<TopicIdPartition, PartitionLog> logs = run.kafka.logs(
-                limited.stream().map(overlap -> overlap.partition().topic()).collect(Collectors.toSet()));
+                limited.keySet().stream().map(TopicIdPartition::topic).collect(Collectors.toSet()));
         Map<String, Excess> needs = new TreeMap<>();
-        for (Overlap overlap : limited) {
-            TopicIdPartition partition = overlap.partition();
-            TopicInfo topic = topics.get(partition.topicId());
-            List<SegmentRecord> segments = new ArrayList<>(counted.read(partition));
-            segments.removeIf(row -> ignored.contains(row) || !overlap.log().contains(row));
-            if (topic == null || segments.isEmpty()) {
-                continue;
-            }
-            // Kafka deletes the oldest segment if retention.bytes would remain without it.
+        counted.readEach(List.copyOf(limited.keySet()), (partition, rows) -> {
+            Overlap overlap = Objects.requireNonNull(limited.get(partition));
+            TopicInfo topic = Objects.requireNonNull(topics.get(partition.topicId()));
+            List<SegmentRecord> segments = rows.stream()
+                    .filter(row -> !ignored.contains(row) && overlap.log().contains(row))
+                    .toList();
             CountedLog log = CountedLog.withoutPlugin(
                     segments, overlap.log().start(), untieredBytes(segments, logs.get(partition), topic));
-            long left = log.bytes() - log.segments().get(0).sizeInBytes();
+            // Kafka deletes the oldest segment if retention.bytes would remain without it.
+            long left = log.bytes()
+                    - (segments.isEmpty() ? 0 : log.segments().get(0).sizeInBytes());
             long twice = overlap.bytesOfSecondCopies();
             long limit = Math.max(topic.retentionBytes() + twice, left + 1);
-            needs.merge(
-                    topic.name(),
-                    new Excess(
-                            partition, twice, limit, RetentionLimits.of(topic).isReachedBy(left)),
-                    Excess::with);
-        }
+            boolean isDue = RetentionLimits.of(topic).isReachedBy(left);
+            needs.merge(topic.name(), new Excess(partition, twice, limit, isDue), Excess::with);
+        });
         return needs.values().stream().map(need -> loss(need, otherCure)).toList();
     }
 

@@ -2,6 +2,7 @@ package dev.shelfmark.tool.rollback;
 
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.tool.migrate.comparison.ReadHole;
+import dev.shelfmark.tool.migrate.preflight.HiddenTopics;
 import dev.shelfmark.tool.migrate.run.Migration;
 import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.tool.migrate.shared.Obstacles;
@@ -11,7 +12,6 @@ import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.groups.SkipOption;
 import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
-import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 
@@ -100,15 +99,7 @@ final class LossCheck {
         Map<Uuid, String> unlisted = new HashMap<>();
         partitions.forEach(partition -> unlisted.put(partition.topicId(), partition.topic()));
         unlisted.keySet().removeAll(topics.keySet());
-        if (unlisted.isEmpty()) {
-            return Optional.empty();
-        }
-        Set<String> hidden = new TreeSet<>();
-        run.kafka.topicStatuses(unlisted).forEach((id, status) -> {
-            if (status.presence() == Presence.HIDDEN) {
-                hidden.add(unlisted.getOrDefault(id, id.toString()));
-            }
-        });
+        Set<String> hidden = HiddenTopics.among(run, unlisted);
         return hidden.isEmpty()
                 ? Optional.empty()
                 : Optional.of(Obstacle.error(

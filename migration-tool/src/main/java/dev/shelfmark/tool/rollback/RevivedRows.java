@@ -65,12 +65,16 @@ final class RevivedRows {
             if (!expired.isEmpty()) {
                 run.cancellation.pause(BETWEEN_LOOKS);
                 catchUp.run();
-                expired.replaceAll((partition, rows) -> {
-                    Set<UUID> ids = rows.stream().map(SegmentRecord::segmentId).collect(Collectors.toSet());
-                    return counted.read(partition).stream()
-                            .filter(row -> ids.contains(row.segmentId()))
-                            .toList();
-                });
+                counted.readEach(
+                        List.copyOf(expired.keySet()),
+                        (partition, rows) -> expired.computeIfPresent(partition, (same, earlier) -> {
+                            Set<UUID> ids = earlier.stream()
+                                    .map(SegmentRecord::segmentId)
+                                    .collect(Collectors.toSet());
+                            return rows.stream()
+                                    .filter(row -> ids.contains(row.segmentId()))
+                                    .toList();
+                        }));
                 expired.values().removeIf(List::isEmpty);
             }
             return expired.isEmpty();

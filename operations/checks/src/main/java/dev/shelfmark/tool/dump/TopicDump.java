@@ -79,7 +79,7 @@ record TopicDump(
         TolerantLeaders leaders = new TolerantLeaders(brokers);
         Map<TopicPartition, Answer<LeaderLog>> logs = LeaderLog.ask(leaders, partitions.keySet());
         leaders.explain(all -> true).forEach(why -> differences.accept("left out " + why + WITHOUT_BROKERS));
-        partitions.keySet().removeAll(leaders.unanswered());
+        partitions.keySet().removeIf(leaders::isUnanswered);
         GapsAtEnds ends = new GapsAtEnds(leaders, partitions.keySet(), differences);
         partitions.forEach((name, partition) -> {
             List<SegmentRecord> rows = TopicRows.live(listing, partition);

@@ -181,14 +181,9 @@ public final class ReplicaSurvey {
     }
 
     /**
-     * Names the replicas that were not examined, with one text for each cause, as in "orders-0 on broker 4, orders-3 on
+     * Names the wanted partitions' unexamined replicas, with one text for each cause, as in "orders-0 on broker 4, orders-3 on
      * broker 4, because broker 4 is down".
      */
-    public List<String> explainUnexamined() {
-        return explainUnexamined(partition -> true);
-    }
-
-    /** Like {@link #explainUnexamined()}, but only for the wanted partitions. */
     public List<String> explainUnexamined(Predicate<TopicPartition> wanted) {
         return unexamined().stream()
                 .filter(replica -> wanted.test(replica.partition()))

@@ -55,7 +55,7 @@ public final class TolerantLeaders implements Leaders {
 
     @Override
     public Map<TopicIdPartition, PartitionLog> logs(Collection<String> topics) {
-        Map<TopicIdPartition, PartitionLog> logs = brokers.logs(topics, unanswered());
+        Map<TopicIdPartition, PartitionLog> logs = brokers.logs(topics, whyUnanswered.keySet());
         int known = whyUnanswered.size();
         Set<TopicPartition> led = new HashSet<>();
         for (PartitionLog log : logs.values()) {
@@ -98,11 +98,6 @@ public final class TolerantLeaders implements Leaders {
                             Objects.requireNonNull(whyUnanswered.get(skipped)).answer());
         }
         return answers;
-    }
-
-    /** Returns the partitions of which any offset has been missing so far. */
-    public Set<TopicPartition> unanswered() {
-        return Set.copyOf(whyUnanswered.keySet());
     }
 
     /** Whether any offset of this partition has been missing so far. */

@@ -102,7 +102,7 @@ final class ReplicaSurveyTest {
     @Test
     void aSilentReplicaAndTheFollowersOfASilentLeaderAreNeverWhole() {
         replicas.silent.add(2);
-        assertThat(survey().explainUnexamined())
+        assertThat(survey().explainUnexamined(all -> true))
                 .containsExactly("orders-0 on broker 2, because broker 2 does not answer");
 
         replicas.silent.clear();

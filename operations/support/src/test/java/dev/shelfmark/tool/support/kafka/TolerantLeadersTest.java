@@ -24,7 +24,7 @@ final class TolerantLeadersTest {
         partitions.forEach(partition -> brokers.unanswered.put(partition, missing));
         partitions.forEach(partition -> leaders.ranges(Set.of(partition)));
 
-        assertThat(leaders.unanswered()).isEqualTo(partitions);
+        assertThat(partitions).allMatch(leaders::isUnanswered);
         // One for the partition that was asked first, and one for all the others.
         assertThat(brokers.timeouts).isEqualTo(2);
     }
