@@ -31,7 +31,6 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicIdPartition;
 import org.awaitility.Awaitility;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -61,7 +60,7 @@ final class WrongLogStartBrokerTest {
                 Function<String, ShelfmarkCommand.Result> owner =
                         command -> RecoveryBrokerTest.runAsOwner(catalogue, cluster, command);
 
-                strandConsumers(null, topic, ledger);
+                strandConsumers(topic, ledger);
                 // A migration and a rollback have their own rule for offsets without a segment.
                 assertThat(owner.apply("migrate --import-only").exits(1).output())
                         .contains("--accept-missing-offsets");
@@ -80,7 +79,7 @@ final class WrongLogStartBrokerTest {
                 owner.apply("migrate --yes --deadline 2m").exits(0);
 
                 checkAStagingCopy(catalogue, topic, version.startsWith("4."));
-                strandConsumers(catalogue, topic, ledger);
+                Accidents.deleteBehindTheLeader(catalogue, topic, 0);
                 owner.apply("repair --yes").exits(0);
                 owner.apply("clean --plan " + cluster.directory().resolve("plan"))
                         .exits(0);
@@ -118,9 +117,9 @@ final class WrongLogStartBrokerTest {
         }
     }
 
-    private static void strandConsumers(@Nullable JdbcCatalogue catalogue, TieredTopic topic, Ledger ledger)
-            throws IOException {
-        Accidents.deleteBehindTheLeader(catalogue, topic, 0);
+    /** Only Kafka's own manager strands them, because the plugin passes the gap. */
+    private static void strandConsumers(TieredTopic topic, Ledger ledger) throws IOException {
+        Accidents.deleteBehindTheLeader(null, topic, 0);
         eventually(
                 "the leader to refuse its own log start offset",
                 () -> assertThatThrownBy(() -> ledger.attempt(topic.offsets(0).start(), Duration.ofSeconds(2)))

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds leaders whose log starts at offsets that have already been deleted, for example by the previous leader. Those
  * offsets have {@linkplain ExpiredOffsets expired}, so they are no gap, and a probe skips them. However, the leader keeps
- * sending consumers there, so a consumer from the beginning gets no records at all.
+ * sending consumers there, so a consumer from the beginning gets no records at all, unless the plugin passes the gap.
  *
  * <p>A healthy partition looks the same for a moment after a crash, and if retention runs while we read. The monitor
  * therefore waits until the state has lasted, and a single run asks the leader again after a pause.
@@ -111,7 +111,8 @@ public final class LogStartCheck {
 
     private static Finding finding(PartitionSnapshot snapshot, int leader, long first, long last) {
         String detail = "broker " + leader + " still starts the log with the expired offsets " + first + " to " + last
-                + ", which are in no known segment, so consumers from the beginning probably get no records";
+                + ", which are in no known segment, so consumers from the beginning probably get no records, unless the plugin"
+                + " takes them past the gap";
         return Finding.of(FindingCause.DELETED_LOG_START, snapshot.place(), detail)
                 .withOffsets(first, last, null);
     }
