@@ -2,7 +2,6 @@ package dev.shelfmark.retry;
 
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
@@ -33,16 +32,5 @@ public record Backoff(Duration first, Duration longest) {
     /** Same as {@link #pause(int)}, with the given source of jitter. */
     public Duration pause(int attempt, RandomGenerator jitter) {
         return Duration.ofNanos(jitter.nextLong(limit(attempt).toNanos()) + 1);
-    }
-
-    /** Sleeps for the given time. Returns false if the thread was interrupted, and leaves its interrupt flag set. */
-    public static boolean sleep(Duration pause) {
-        try {
-            TimeUnit.NANOSECONDS.sleep(pause.toNanos());
-            return true;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
     }
 }

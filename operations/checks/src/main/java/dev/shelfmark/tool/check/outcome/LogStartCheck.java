@@ -5,7 +5,7 @@ import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
-import dev.shelfmark.retry.Backoff;
+import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
@@ -142,7 +142,7 @@ public final class LogStartCheck {
     public List<Finding> finish(@Nullable ReadCheck reads) {
         dropMovedStarts();
         if (isSingleRun && !suspects.isEmpty()) {
-            Backoff.sleep(PAUSE);
+            Ticker.SYSTEM.sleep(PAUSE);
             dropMovedStarts();
         }
         return suspects.values().stream()
