@@ -12,7 +12,6 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
-import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,8 +97,8 @@ public final class Roles {
                     done.add("created the role " + role);
                 }
             }
-            done.addAll(execute(session, script(), Roles::explainScript));
-            done.addAll(execute(session, setPasswords.toString(), Roles::explainPassword));
+            execute(session, script(), Roles::explainScript);
+            execute(session, setPasswords.toString(), Roles::explainPassword);
             return done;
         });
     }
@@ -188,19 +187,11 @@ public final class Roles {
         }
     }
 
-    /**
-     * Runs the statements, and returns the server's warnings. We bypass Jdbi, because its errors would quote the
-     * password verifiers.
-     */
-    private static List<String> execute(
-            Session session, String statements, Function<ServerErrorMessage, String> explain) throws SQLException {
+    /** We bypass Jdbi, because its errors would quote the password verifiers. */
+    private static void execute(Session session, String statements, Function<ServerErrorMessage, String> explain)
+            throws SQLException {
         try (Statement statement = session.handle().getConnection().createStatement()) {
             statement.execute(statements);
-            List<String> warnings = new ArrayList<>();
-            for (SQLWarning warning = statement.getWarnings(); warning != null; warning = warning.getNextWarning()) {
-                warnings.add("PostgreSQL warns: " + warning.getMessage() + " (docs/guides/postgresql.md#roles)");
-            }
-            return warnings;
         } catch (PSQLException e) {
             ServerErrorMessage error = e.getServerErrorMessage();
             if (error == null || SqlErrors.isTransient(e)) {
