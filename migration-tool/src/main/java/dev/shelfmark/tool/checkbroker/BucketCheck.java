@@ -47,15 +47,11 @@ record BucketCheck(BrokerFile file, CatalogueListing catalogue, ClusterRecord cl
         }
     }
 
-    /** This is only a warning, because a new cluster has to start before it can tier a segment. */
-    static Obstacle untested(BrokerFile file) {
-        return file.notTried(
+    private Optional<Obstacle> readAny(RemoteStorage storage, List<RemoteLogSegmentMetadata> samples) {
+        // Having no sample is only a warning, because a new cluster has to start before it can tier a segment.
+        Obstacle failure = file.notTried(
                 "the storage plugin starts, but the bucket was not tested, because the catalogue has no segment yet",
                 "Run this command again once a segment is tiered");
-    }
-
-    private Optional<Obstacle> readAny(RemoteStorage storage, List<RemoteLogSegmentMetadata> samples) {
-        Obstacle failure = untested(file);
         for (RemoteLogSegmentMetadata segment : samples) {
             try {
                 new SegmentIndexes(storage, segment).offsets();

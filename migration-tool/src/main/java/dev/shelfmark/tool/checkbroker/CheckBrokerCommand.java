@@ -75,7 +75,8 @@ public final class CheckBrokerCommand implements Callable<Integer> {
         adoptTlsOptions(context.environment().getOrDefault("KAFKA_OPTS", ""), messages);
         List<Obstacle> found = new Readiness(file, brokers, context, messages).check();
         messages.line("not checked: the broker's Java, which must be 17 or newer, and Kafka's other settings");
-        String verdict = file.brokerId().map(id -> "broker " + id).orElse("the broker") + " " + verdict(found, file);
+        String verdict = file.brokerId().map(id -> "broker " + id).orElse("the broker")
+                + (found.stream().anyMatch(Obstacle::blocks) ? " is not ready" : " has passed these checks");
         return CheckResult.print(
                 found, verdict, output, new EscapingWriter(spec.commandLine().getOut()), messages);
     }
@@ -91,13 +92,5 @@ public final class CheckBrokerCommand implements Callable<Integer> {
         if (!options.isEmpty()) {
             messages.line("taken from KAFKA_OPTS: " + String.join(", ", options.keySet()));
         }
-    }
-
-    private static String verdict(List<Obstacle> found, BrokerFile file) {
-        if (found.stream().anyMatch(Obstacle::blocks)) {
-            return "is not ready";
-        }
-        return "has passed these checks"
-                + (found.contains(BucketCheck.untested(file)) ? ", but its access to the bucket is unknown" : "");
     }
 }

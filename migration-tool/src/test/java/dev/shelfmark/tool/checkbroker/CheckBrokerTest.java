@@ -285,8 +285,8 @@ final class CheckBrokerTest {
         Result result = check("--output json").exits(0);
 
         assertThat(result.values("kind")).containsExactly("NOT_TRIED");
-        assertThat(result.err())
-                .contains("broker 1 has passed these checks, but its access to the bucket is unknown: ");
+        assertThat(result.out()).contains("the bucket was not tested");
+        assertThat(result.err()).contains("Not everything could be tested");
     }
 
     @Test
