@@ -43,7 +43,6 @@ public final class BrokerFileCheck {
                 .obstacles());
         KafkasManagerCheck.address(file).ifPresent(found::add);
         found.addAll(KafkasManagerCheck.compare(file, run.kafka, run.readLayout()));
-        ClassPathCheck.names(file).ifPresent(found::add);
         found.add(leftToKafkasUser(file, "only Kafka's user can test the plugin's jars, the login and the bucket"));
         return found;
     }

@@ -18,9 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.jar.JarFile;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.config.ConfigException;
@@ -34,40 +32,26 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClassPathCheck {
 
-    private static final Pattern KAFKAS_JAR = Pattern.compile("kafka-(clients|storage-api)-\\d.*\\.jar");
-
     private ClassPathCheck() {}
-
-    /**
-     * Looks only at the jars' names, which is safe for any file. A mere search in a jar can make Java open other files,
-     * and Java 17 downloads whatever the jar's index names.
-     */
-    static Optional<Obstacle> names(BrokerFile file) {
-        return withLoader(
-                file.get(CLASS_PATH),
-                loader -> jars(loader).stream()
-                        .filter(jar -> KAFKAS_JAR
-                                .matcher(String.valueOf(jar.getFileName()))
-                                .matches())
-                        .findFirst()
-                        .map(jar -> kafkasClasses(file, jar.toString())));
-    }
 
     /** Opens the jars, and so needs the broker's own access. */
     public static Optional<Obstacle> contents(BrokerFile file, StoreProvider store, String ownClassPath) {
-        String classPath = file.get(CLASS_PATH);
-        if (classPath.isEmpty()) {
-            return withLoader(
-                    ownClassPath,
-                    loader -> hasPlugin(loader, store)
-                            ? Optional.empty()
-                            : Optional.of(
-                                    file.wrong(
-                                            CLASS_PATH + " is not set",
-                                            "Set it to the plugin's directory, followed by /*. If the plugin's single jar is on the"
-                                                    + " broker's own class path instead, name that jar in the variable CLASSPATH")));
+        boolean isSet = !file.get(CLASS_PATH).isEmpty();
+        String classPath = isSet ? file.get(CLASS_PATH) : ownClassPath;
+        try (ChildFirstClassLoader loader =
+                new ChildFirstClassLoader(classPath, ClassLoader.getPlatformClassLoader())) {
+            if (isSet) {
+                return unreadable(file, loader).or(() -> wrongClasses(file, loader, store));
+            }
+            return hasPlugin(loader, store)
+                    ? Optional.empty()
+                    : Optional.of(file.wrong(
+                            CLASS_PATH + " is not set",
+                            "Set it to the plugin's directory, followed by /*. If the plugin's single jar is on the"
+                                    + " broker's own class path instead, name that jar in the variable CLASSPATH"));
+        } catch (IOException e) {
+            throw CommandException.usage("cannot read " + classPath + ": " + FileErrors.reason(e), e);
         }
-        return withLoader(classPath, loader -> unreadable(file, loader).or(() -> wrongClasses(file, loader, store)));
     }
 
     /** The class loader skips whatever it cannot open, and the broker would only report a missing class. */
@@ -106,14 +90,11 @@ public final class ClassPathCheck {
                 .map(type -> find(loader, type.getName()))
                 .filter(Objects::nonNull)
                 .findFirst()
-                .map(found -> kafkasClasses(file, found.getPath().replaceAll("^file:|!/.*", "")));
-    }
-
-    private static Obstacle kafkasClasses(BrokerFile file, String jar) {
-        return file.wrong(
-                CLASS_PATH + " includes Kafka's own classes in " + jar
-                        + ", so the broker would stop with a ClassCastException",
-                "Give the plugin a directory of its own, and name only that directory");
+                .map(found -> found.getPath().replaceAll("^file:|!/.*", ""))
+                .map(jar -> file.wrong(
+                        CLASS_PATH + " includes Kafka's own classes in " + jar
+                                + ", so the broker would stop with a ClassCastException",
+                        "Give the plugin a directory of its own, and name only that directory"));
     }
 
     private static boolean hasPlugin(ChildFirstClassLoader loader, StoreProvider store) {
@@ -130,15 +111,5 @@ public final class ClassPathCheck {
                 .map(jar -> Path.of(URI.create(jar.toString())))
                 .sorted()
                 .toList();
-    }
-
-    private static Optional<Obstacle> withLoader(
-            String classPath, Function<ChildFirstClassLoader, Optional<Obstacle>> test) {
-        try (ChildFirstClassLoader loader =
-                new ChildFirstClassLoader(classPath, ClassLoader.getPlatformClassLoader())) {
-            return test.apply(loader);
-        } catch (IOException e) {
-            throw CommandException.usage("cannot read " + classPath + ": " + FileErrors.reason(e), e);
-        }
     }
 }

@@ -86,16 +86,6 @@ final class BrokerFileCheckTest extends MigratingCluster {
     }
 
     @Test
-    void kafkasOwnJarsInTheClassPathAreRefused() throws IOException {
-        machine.addToClassPath(machine.jar("kafka-clients-helper.jar"));
-        dryRun(machine.file(), 0);
-
-        Path jar = machine.jar("kafka-storage-api-4.4.0.jar");
-        machine.addToClassPath(jar);
-        assertThat(dryRun(machine.file(), 1)).contains("Kafka's own classes in " + jar);
-    }
-
-    @Test
     void aByteOrderMarkThatHidesASettingIsRefused() throws IOException {
         machine.beginning = "\uFEFF";
         Path file = machine.file();

@@ -64,10 +64,6 @@ public final class BrokerMachine {
         return jar;
     }
 
-    public void addToClassPath(Path jar) {
-        settings.merge(BrokerInstructions.CLASS_PATH, ":" + jar.getParent() + "/*", String::concat);
-    }
-
     /** Writes {@code server.properties}. */
     public Path file() throws IOException {
         return Files.writeString(
