@@ -110,9 +110,8 @@ final class RollingRestart {
     }
 
     private Map<Integer, Status> readStatuses(Map<Integer, String> objections, Map<Integer, BrokerHeartbeat> beats) {
-        Map<Integer, Boolean> registered = run.kafka.registeredBrokers();
-        Set<Integer> running = new TreeSet<>(registered.keySet());
-        running.removeIf(id -> !registered.getOrDefault(id, false));
+        ClusterLayout layout = run.kafka.layout();
+        Set<Integer> running = Sets.filter(layout.knownBrokers(), layout::isRunning);
         Set<Integer> objected = new TreeSet<>(running);
         objected.retainAll(objections.keySet());
         Map<Integer, Config> settings = run.kafka.brokerSettings(objected);
@@ -124,7 +123,7 @@ final class RollingRestart {
                         ? objectedStatus(id, objection, beats.containsKey(id), settings.get(id))
                         : new Status(Condition.WAITING, objection)));
         running.forEach(id -> statuses.putIfAbsent(id, acceptedStatus(id, beats.get(id))));
-        for (int id : run.kafka.brokersOutOfSync()) {
+        for (int id : layout.brokersOutOfSync()) {
             if (running.contains(id)) {
                 statuses.merge(
                         id,
@@ -188,8 +187,9 @@ final class RollingRestart {
         if (late.isPresent()) {
             return "do not restart any broker, because " + late.get().text();
         }
-        Set<Integer> absent = Sets.difference(run.kafka.brokersOutOfSync(), statuses.keySet());
-        Optional<String> shortage = absent.isEmpty() ? Optional.empty() : shortage(statuses);
+        ClusterLayout layout = run.kafka.layout();
+        Set<Integer> absent = Sets.difference(layout.brokersOutOfSync(), statuses.keySet());
+        Optional<String> shortage = absent.isEmpty() ? Optional.empty() : shortage(layout, statuses);
         if (shortage.isPresent()) {
             return "start broker " + list(absent) + " or reassign its replicas first, because " + shortage.get();
         }
@@ -203,9 +203,9 @@ final class RollingRestart {
     }
 
     /** Says which of the remaining restarts would stop producers because a partition already lacks a replica. */
-    private Optional<String> shortage(Map<Integer, Status> statuses) {
+    private Optional<String> shortage(ClusterLayout layout, Map<Integer, Status> statuses) {
         Set<Integer> left = Sets.difference(statuses.keySet(), with(Condition.RESTARTED, statuses));
-        for (ClusterLayout.Topic topic : run.kafka.layout().topics()) {
+        for (ClusterLayout.Topic topic : layout.topics()) {
             // Without the topic's settings, we assume the usual value.
             long needed = topic.settings() == null ? 2 : topic.settings().minInSyncReplicas();
             for (Map.Entry<TopicPartition, Assignment> each : topic.partitions().entrySet()) {

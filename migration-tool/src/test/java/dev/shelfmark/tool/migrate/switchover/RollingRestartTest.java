@@ -78,6 +78,8 @@ final class RollingRestartTest {
         assertThat(show(oneIsLeft)).contains("broker 2 is still reading").endsWith(WAIT);
 
         heartbeat(2, TopicManagerStatus.RUNNING);
+        shell.brokers.topics.put(Uuid.randomUuid(), MemoryBrokers.tiered("orders"));
+        shell.brokers.replicas = List.of(1, 2);
         shell.brokers.outOfSync.add(2);
         assertThat(show(oneIsLeft))
                 .contains("broker 2 has replicas that are not in the ISR")

@@ -252,7 +252,7 @@ class LoginBrokerTest {
     private static void runningSettingsNeedAnAclOnTheCluster(TestCluster cluster, String login) throws Exception {
         KafkaConnection connection = new KafkaConnection(cluster.securedBootstrapServers(), Utils.loadProps(login));
         try (KafkaBrokers brokers = new KafkaBrokers(connection, notice -> {})) {
-            assertThat(brokers.brokersOutOfSync()).isEmpty();
+            assertThat(brokers.layout().brokersOutOfSync()).isEmpty();
             assertThat(brokers.brokerSettings(Set.of(1))).isEmpty();
             ResourcePattern wholeCluster =
                     new ResourcePattern(ResourceType.CLUSTER, "kafka-cluster", PatternType.LITERAL);

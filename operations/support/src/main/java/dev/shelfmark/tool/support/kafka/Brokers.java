@@ -172,9 +172,6 @@ public interface Brokers extends Leaders, AutoCloseable {
     /** Returns the client that asks single replicas, including followers. */
     Replicas replicas();
 
-    /** Returns the brokers that have a replica outside the ISR, in a topic that this login may see. */
-    Set<Integer> brokersOutOfSync();
-
     /** Returns the brokers, the replica assignments and this login's ACLs. Works while partitions have no leader. */
     ClusterLayout layout();
 

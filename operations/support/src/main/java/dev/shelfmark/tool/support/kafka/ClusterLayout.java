@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
@@ -65,6 +66,15 @@ public record ClusterLayout(
         Set<Integer> brokers = new TreeSet<>(registeredBrokers.keySet());
         topics.forEach(topic -> topic.partitions().values().forEach(partition -> brokers.addAll(partition.replicas())));
         return brokers;
+    }
+
+    /** Returns the brokers that have a replica outside the ISR. */
+    public Set<Integer> brokersOutOfSync() {
+        return topics.stream()
+                .flatMap(topic -> topic.partitions().values().stream())
+                .flatMap(each ->
+                        each.replicas().stream().filter(broker -> !each.inSync().contains(broker)))
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Returns whether the controller counts a broker as running. */

@@ -259,11 +259,6 @@ public final class KafkaBrokers extends KafkaLeaders implements Brokers {
     }
 
     @Override
-    public Set<Integer> brokersOutOfSync() {
-        return new LayoutReader(kafka).brokersOutOfSync();
-    }
-
-    @Override
     public ClusterLayout layout() {
         return new LayoutReader(kafka).read(registeredBrokers());
     }

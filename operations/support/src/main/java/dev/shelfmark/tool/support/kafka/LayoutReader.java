@@ -1,13 +1,13 @@
 package dev.shelfmark.tool.support.kafka;
 
 import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
+import java.util.Collection;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -22,16 +22,17 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * Reads a {@link ClusterLayout}. It sends no requests to partition leaders, so it works while they are down, and it
  * only asks for the settings that this login may read.
  */
-final class LayoutReader {
-
-    private final KafkaClients kafka;
-
-    LayoutReader(KafkaClients kafka) {
-        this.kafka = kafka;
-    }
+record LayoutReader(KafkaClients kafka) {
 
     ClusterLayout read(Map<Integer, Boolean> registeredBrokers) {
-        List<TopicDescription> described = describeAll();
+        Set<String> names = kafka.get(
+                "list the topics",
+                kafka.admin()
+                        .listTopics(new ListTopicsOptions().listInternal(true))
+                        .names());
+        var options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
+        Collection<TopicDescription> described =
+                kafka.describe(names, options, KafkaClients::fail).values();
         Set<String> readable = described.stream()
                 .filter(topic -> allowed(topic).contains(AclOperation.DESCRIBE_CONFIGS))
                 .map(TopicDescription::name)
@@ -58,30 +59,11 @@ final class LayoutReader {
         return new ClusterLayout(registeredBrokers, topics, presence(MetadataTopic.NAME), seesAll);
     }
 
-    /** See {@link Brokers#brokersOutOfSync}. */
-    Set<Integer> brokersOutOfSync() {
-        return describeAll().stream()
-                .flatMap(topic -> Assignment.of(topic).values().stream())
-                .flatMap(each ->
-                        each.replicas().stream().filter(broker -> !each.inSync().contains(broker)))
-                .collect(Collectors.toCollection(TreeSet::new));
-    }
-
     private Presence presence(String topic) {
         Set<String> hidden = new HashSet<>();
         boolean exists = !kafka.describe(List.of(topic), new DescribeTopicsOptions(), (name, why) -> hidden.add(name))
                 .isEmpty();
         return exists ? Presence.PRESENT : hidden.isEmpty() ? Presence.GONE : Presence.HIDDEN;
-    }
-
-    private List<TopicDescription> describeAll() {
-        Set<String> names = kafka.get(
-                "list the topics",
-                kafka.admin()
-                        .listTopics(new ListTopicsOptions().listInternal(true))
-                        .names());
-        var options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
-        return List.copyOf(kafka.describe(names, options, KafkaClients::fail).values());
     }
 
     /** If the brokers do not list the authorized operations, all are assumed. A forbidden request then fails later. */

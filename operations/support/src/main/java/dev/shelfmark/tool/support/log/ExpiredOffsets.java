@@ -26,7 +26,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -150,22 +149,18 @@ public record ExpiredOffsets(
                 .filter(gap -> gap.position() == Coverage.Position.AT_AN_END)
                 .map(gap -> gap.partition().topicPartition())
                 .collect(Collectors.toSet());
-        if (partitions.isEmpty()) {
-            return gaps;
-        }
-        Map<Uuid, TopicInfo> topics = brokers.topics();
         Map<TopicPartition, LogRange> logs = brokers.logRanges(partitions);
         Map<TopicIdPartition, PartitionLog> onDisk =
                 brokers.logs(partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet()));
         List<Coverage.Gap> left = new ArrayList<>();
         for (Coverage.Gap gap : gaps) {
             TopicIdPartition id = gap.partition();
-            TopicInfo topic = topics.get(id.topicId());
+            PartitionLog disk = onDisk.get(id);
             LogRange log = logs.get(id.topicPartition());
             long start = gap.start();
-            if (topic != null && log != null && gap.position() != Coverage.Position.LOCAL && start <= log.start()) {
+            if (disk != null && log != null && gap.position() != Coverage.Position.LOCAL && start <= log.start()) {
                 PartitionKey key = KafkaMapping.key(brokers.clusterId(), id);
-                start = new ExpiredOffsets(topic, log, onDisk.get(id), now).firstRetained(listing, key, gap.end());
+                start = new ExpiredOffsets(disk.topic(), log, disk, now).firstRetained(listing, key, gap.end());
             }
             if (start < gap.end()) {
                 left.add(new Coverage.Gap(id, start, gap.end(), gap.position()));

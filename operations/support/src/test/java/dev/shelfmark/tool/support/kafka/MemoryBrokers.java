@@ -593,11 +593,6 @@ public final class MemoryBrokers implements Brokers {
     }
 
     @Override
-    public Set<Integer> brokersOutOfSync() {
-        return outOfSync;
-    }
-
-    @Override
     public ClusterLayout layout() {
         List<ClusterLayout.Topic> all = new ArrayList<>();
         topics().forEach((id, topic) -> all.add(new ClusterLayout.Topic(
@@ -632,7 +627,7 @@ public final class MemoryBrokers implements Brokers {
     private Map<TopicPartition, Assignment> layoutOf(
             Uuid id, String topic, int count, @Nullable Integer ledBy, List<Integer> holders) {
         Set<Integer> inSync = holders.stream()
-                .filter(broker -> registered.getOrDefault(broker, false))
+                .filter(broker -> registered.getOrDefault(broker, false) && !outOfSync.contains(broker))
                 .collect(Collectors.toSet());
         return Maps.toMap(
                 IntStream.range(0, count)
