@@ -6,6 +6,7 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
 import dev.shelfmark.tool.migrate.MigratingCluster;
+import dev.shelfmark.tool.support.kafka.FetchProbe;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -134,6 +135,7 @@ class ReplicaGuardTest extends MigratingCluster {
         shell.brokers.replicas().assign(late, 1, 2, 3);
         brokers.modes.remove(3);
         shell.brokers.replicas().reassigner().stop(3);
+        shell.brokers.fetchResults = offset -> FetchProbe.Result.SERVED;
 
         String error = rollback("--absent", "3").exits(1).err();
         String cure = error.substring(error.lastIndexOf("replicas --cure")).strip();

@@ -1,19 +1,23 @@
 package dev.shelfmark.tool.replicas;
 
 import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.FetchProbe;
 import dev.shelfmark.tool.support.kafka.FetchProbe.Result;
+import dev.shelfmark.tool.support.kafka.OffsetKind;
 import dev.shelfmark.tool.support.kafka.Replica;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.common.TopicPartition;
 
 /** Lets a whole leader prove itself by serving the partition's first record, before any other replica is removed. */
@@ -55,7 +59,8 @@ final class LeaderProofs {
             return Optional.of(Setback.notServed(partition, offset, "its reads of other partitions have timed out"));
         }
         FetchProbe answer = brokers.fetch(partition.id(), offset);
-        if (answer.result() == Result.SERVED) {
+        if (answer.result() == Result.SERVED
+                || (answer.result() == Result.PASSED && !mayHoldLastCopy(partition, answer))) {
             proven.add(leaderOf(partition));
             timeouts.setCount(partition.leader(), 0);
             served.accept(partition);
@@ -70,6 +75,20 @@ final class LeaderProofs {
                 answer.result() == Result.PASSED
                         ? Setback.passed(partition, offset, answer.firstOffset())
                         : Setback.notServed(partition, offset, answer.detail()));
+    }
+
+    /**
+     * A leader passes the start of a topic that was once compacted, but also a first segment that is lost. That matters
+     * only if a late replica's disk reaches further back than both the answer and the leader's disk.
+     */
+    private boolean mayHoldLastCopy(PartitionReplicas partition, FetchProbe passed) {
+        Set<Replica> asked = new HashSet<>(Set.of(leaderOf(partition)));
+        partition.late().forEach(broker -> asked.add(new Replica(partition.name(), broker)));
+        Map<Replica, Long> disks = Maps.transformValues(
+                brokers.replicas().ask(asked, OffsetKind.LOCAL_START),
+                start -> start.map(ListOffsetsResultInfo::offset).orElse(-1L));
+        long earliest = Collections.min(disks.values());
+        return earliest < 0 || earliest < Math.min(passed.firstOffset(), disks.getOrDefault(leaderOf(partition), -1L));
     }
 
     /** Whether an attempt has found that the log no longer has the start from before the election. */

@@ -149,13 +149,17 @@ record Setback(
                 List.of("Run 'shelfmark check --probe', and remove the cause that it reports.", AGAIN));
     }
 
-    /** The log begins with a gap, or with a hole from a time when the topic was compacted. */
+    /** The leader lacks the first records, which a late replica may still have on its disk. */
     static Setback passed(PartitionReplicas partition, long offset, long first) {
         String giveUp = "Run 'shelfmark check', and repair what it reports. If the records of " + partition.name()
                 + " before offset " + first + " are gone for good, give up their offsets, which cannot be undone:";
         return new Setback(
                 partition,
-                notServed(partition, offset, "it returns offset " + first).cause(),
+                notServed(
+                                partition,
+                                offset,
+                                "it returns offset " + first + ", and a late replica's disk may have earlier ones")
+                        .cause(),
                 List.of(giveUp, AGAIN),
                 (commands, same) -> commands.deleteRecordsBefore(partition.name(), first));
     }

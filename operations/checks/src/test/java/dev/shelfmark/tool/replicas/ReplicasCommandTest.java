@@ -158,7 +158,7 @@ final class ReplicasCommandTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"OUT_OF_RANGE", "PASSED", "FAILED", "UNKNOWN"})
+    @CsvSource({"OUT_OF_RANGE", "FAILED", "UNKNOWN"})
     void aLeaderThatDoesNotServeTheStartKeepsAllReplicasButHoldsUpNoOtherPartition(Result reading) {
         replicas.makeLate(ORDERS, 2);
         replicas.assign(OTHER, 1, 2, 3);
@@ -180,11 +180,19 @@ final class ReplicasCommandTest {
         cure().exits(0);
     }
 
-    /** A topic that was once compacted can begin with a hole, which looks like a gap. */
     @Test
-    void aStartThatTheLeaderPassesCanBeGivenUp() {
-        replicas.assign(ORDERS, 1, 3, 2);
+    void aLogThatCompactionHasLeftWithAHoleAtItsStartIsCured() {
         replicas.makeLate(ORDERS, 2);
+        shell.brokers.fetches = (partition, offset) -> Result.PASSED;
+        shell.brokers.passesTo = 15;
+
+        cure().exits(0);
+    }
+
+    @Test
+    void aReplicaWhoseDiskHasOffsetsThatTheLeaderPassesStaysUntilTheyAreGivenUp() {
+        replicas.assign(ORDERS, 1, 3, 2);
+        replicas.logs.put(new Replica(ORDERS, 2), new Log(0, false, 250));
         shell.brokers.fetches = (partition, offset) -> offset < 104 ? Result.PASSED : Result.SERVED;
         shell.brokers.passesTo = 104;
 

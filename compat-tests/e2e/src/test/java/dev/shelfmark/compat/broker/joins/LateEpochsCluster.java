@@ -83,6 +83,10 @@ final class LateEpochsCluster implements AutoCloseable {
         this.brokers = new ClusterUnderTest(kafka, "late-epochs", parts -> start(parts, manager));
     }
 
+    boolean hasPlugin() {
+        return manager == Manager.SHELFMARK;
+    }
+
     private static TestCluster start(ClusterUnderTest parts, Manager manager) {
         TestCluster.Builder builder = TestCluster.builder()
                 .kafka(parts.kafka())
