@@ -84,15 +84,10 @@ public final class SegmentCatalogue {
                         CheckedServer.unconditional(),
                         Runnable::run,
                         () -> new ReadPolicy(settings.readTimeout(), Duration.ZERO, true)),
+                PartitionGuard.NONE,
                 settings,
                 listener,
                 backgroundLoads);
-    }
-
-    /** Creates a catalogue that limits how long each calling thread waits, but has no guard against lost commits. */
-    public SegmentCatalogue(
-            BoundedReads reads, CatalogueSettings settings, CatalogueListener listener, Executor backgroundLoads) {
-        this(reads, PartitionGuard.NONE, settings, listener, backgroundLoads);
     }
 
     /**

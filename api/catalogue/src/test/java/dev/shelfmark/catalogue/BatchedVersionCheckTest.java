@@ -153,6 +153,7 @@ class BatchedVersionCheckTest {
                         Runnable::run,
                         () -> new ReadPolicy(LONG, Duration.ZERO, false),
                         now::get),
+                PartitionGuard.NONE,
                 PATIENT,
                 CatalogueListener.NONE,
                 Runnable::run);
@@ -186,6 +187,7 @@ class BatchedVersionCheckTest {
         ReadPolicy hurried = new ReadPolicy(Duration.ofMillis(500), Duration.ZERO, true);
         SegmentCatalogue reader = new SegmentCatalogue(
                 new BoundedReads(store, CheckedServer.unconditional(), Runnable::run, () -> hurried),
+                PartitionGuard.NONE,
                 PATIENT,
                 CatalogueListener.NONE,
                 unused -> {});

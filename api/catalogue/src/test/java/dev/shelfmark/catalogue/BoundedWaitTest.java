@@ -60,6 +60,7 @@ class BoundedWaitTest {
                         threads,
                         () -> new ReadPolicy(idleTimeout, retryAfter, true),
                         ticker),
+                PartitionGuard.NONE,
                 new CatalogueSettings(1_000_000, Duration.ZERO, Duration.ZERO, HOUR, HOUR),
                 CatalogueListener.NONE,
                 Runnable::run);

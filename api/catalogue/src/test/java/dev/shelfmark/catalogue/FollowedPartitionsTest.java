@@ -34,6 +34,7 @@ class FollowedPartitionsTest {
         return new SegmentCatalogue(
                 new BoundedReads(
                         store, CheckedServer.unconditional(), Runnable::run, () -> policy, clock::incrementAndGet),
+                PartitionGuard.NONE,
                 CatalogueSettings.defaults(),
                 CatalogueListener.NONE,
                 Runnable::run);

@@ -73,6 +73,14 @@ public final class Causes {
         return root;
     }
 
+    /** Returns what another thread has thrown, for the thread that waited for it to throw. An error is thrown here. */
+    public static RuntimeException unwrap(Exception wrapper) {
+        if (wrapper.getCause() instanceof Error error) {
+            throw error;
+        }
+        return wrapper.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(wrapper);
+    }
+
     /** Says why a file could not be used. The message of Java's most common file exceptions is just the file's name. */
     public static String ofFile(IOException e) {
         boolean nameOnly = e instanceof FileSystemException problem && problem.getReason() == null;

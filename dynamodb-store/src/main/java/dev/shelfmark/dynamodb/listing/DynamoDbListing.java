@@ -217,8 +217,8 @@ public final class DynamoDbListing implements CatalogueListing {
         if (id != null) {
             return Matches.among(pagesWithSegment(keys, kept, id), search);
         }
-        List<PartitionKey> leading = keys.subList(0, Math.min(keys.size(), ParallelReads.MAX_THREADS));
-        List<Matches> ofEach = parallel.readEach(leading, key -> {
+
+        List<Matches> ofEach = parallel.readLeading(keys, key -> {
             List<String> required = kept == Kept.LIVE ? List.of() : List.of(NOT_LIVE);
             Query query = SegmentItem.filter(segmentsQuery(key, kept, after, MAX_PAGE), required, search);
             Page<SegmentRecord> page = segments(key, query, sortKey(kept));
@@ -261,14 +261,14 @@ public final class DynamoDbListing implements CatalogueListing {
 
     @Override
     public List<Optional<Excerpt>> excerpts(List<Excerpt.Request> requests) {
-        List<Excerpt.Request> leading = requests.subList(0, Math.min(requests.size(), ParallelReads.MAX_THREADS));
-        return parallel.readEach(leading, request -> ExcerptReader.read(store, table, request));
+
+        return parallel.readLeading(requests, request -> ExcerptReader.read(store, table, request));
     }
 
     @Override
     public List<Prefetched> prefetch(List<PartitionKey> keys, Scope scope) {
-        List<PartitionKey> leading = keys.subList(0, Math.min(keys.size(), ParallelReads.MAX_THREADS));
-        return parallel.readEach(leading, key -> prefetchOne(key, scope));
+
+        return parallel.readLeading(keys, key -> prefetchOne(key, scope));
     }
 
     private Prefetched prefetchOne(PartitionKey key, Scope scope) {

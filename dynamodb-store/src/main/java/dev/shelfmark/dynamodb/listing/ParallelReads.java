@@ -1,6 +1,7 @@
 package dev.shelfmark.dynamodb.listing;
 
 import dev.shelfmark.dynamodb.connection.DynamoDbStoreConfig;
+import dev.shelfmark.errors.Causes;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.threads.DaemonThreads;
 import java.util.ArrayList;
@@ -38,13 +39,14 @@ public final class ParallelReads {
     }
 
     /**
-     * Returns the results in the order of the keys, or throws the first failure.
+     * Reads as many of the first keys as there can be threads. Returns the results in the order of the keys, or
+     * throws the first failure.
      *
      * @param read must have a time limit of its own
      */
-    <K, T> List<T> readEach(List<K> keys, Function<K, T> read) {
+    <K, T> List<T> readLeading(List<K> keys, Function<K, T> read) {
         List<T> results = new ArrayList<>();
-        readEach(keys, read, (key, result) -> results.add(result));
+        readEach(keys.subList(0, Math.min(keys.size(), MAX_THREADS)), read, (key, result) -> results.add(result));
         return results;
     }
 
@@ -65,10 +67,7 @@ public final class ParallelReads {
             Thread.currentThread().interrupt();
             throw new StoreException.Unavailable("read of " + keys.get(0) + ": the thread is interrupted", e);
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof Error error) {
-                throw error;
-            }
-            throw e.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(e);
+            throw Causes.unwrap(e);
         } finally {
             reads.forEach(unfinished -> unfinished.cancel(true));
         }

@@ -11,6 +11,7 @@ import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.Safeguard;
+import dev.shelfmark.store.cluster.TopicManagerStatus;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Clock;
@@ -276,14 +277,15 @@ public final class ClusterDao {
                 row.getInt("broker_id"),
                 row.getString("process"),
                 row.getLong("beats"),
-                StateCodes.mode(row.getString("mode")),
+                StateCodes.constant(BrokerHeartbeat.Mode.class, "broker's mode", row.getString("mode")),
                 row.getString("plugin_version"),
                 acknowledged == null ? null : StateCodes.clusterState(acknowledged),
                 row.getLong("acknowledged_revision"),
                 Duration.ofMillis(row.getLong("lease_ms")),
                 Rows.instant(row, "written_at"),
                 waitingFor.get(0),
-                StateCodes.topicManager(row.getString("topic_manager")),
+                StateCodes.constant(
+                        TopicManagerStatus.class, "status of Kafka's own manager", row.getString("topic_manager")),
                 Safeguard.fromLines(waitingFor.subList(1, waitingFor.size())));
     }
 }

@@ -30,7 +30,6 @@ import dev.shelfmark.store.admin.TopicPattern;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -260,15 +259,11 @@ public final class JdbcListing implements CatalogueListing {
     /** Reads one row more than the page holds, to see whether there is another page. */
     private static <T> Page<T> page(Session session, Query query, int limit, RowReader<ListedRow<T>> reader) {
         int size = Math.min(limit, MAX_PAGE);
-        return toPage(
-                query.bind("limit", size + 1).map(session.counting(reader)).list(), size);
-    }
-
-    private static <T> Page<T> toPage(List<ListedRow<T>> found, int size) {
-        List<Listed<T>> items = new ArrayList<>();
-        found.subList(0, Math.min(size, found.size())).forEach(entry -> items.add(entry.item()));
-        return new Page<>(
-                items, found.size() > size ? found.get(size - 1).position().text() : null);
+        List<ListedRow<T>> found =
+                query.bind("limit", size + 1).map(session.counting(reader)).list();
+        List<Listed<T>> items = found.stream().limit(size).map(ListedRow::item).toList();
+        String next = found.size() > size ? found.get(size - 1).position().text() : null;
+        return new Page<>(items, next);
     }
 
     @Override

@@ -2,9 +2,7 @@ package dev.shelfmark.jdbc.partition;
 
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.StoreException;
-import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterState;
-import dev.shelfmark.store.cluster.TopicManagerStatus;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Function;
@@ -47,14 +45,6 @@ public final class StateCodes {
 
     public static ClusterState clusterState(String word) {
         return constant(ClusterState.values(), StateCodes::word, "cluster state", word);
-    }
-
-    public static BrokerHeartbeat.Mode mode(String word) {
-        return constant(BrokerHeartbeat.Mode.values(), StateCodes::word, "broker's mode", word);
-    }
-
-    public static TopicManagerStatus topicManager(String word) {
-        return constant(TopicManagerStatus.values(), StateCodes::word, "status of Kafka's own manager", word);
     }
 
     /**

@@ -7,6 +7,7 @@ import dev.shelfmark.tool.check.run.Checkers;
 import dev.shelfmark.tool.check.run.ConsistencyChecker;
 import dev.shelfmark.tool.check.run.RecentLeftovers;
 import dev.shelfmark.tool.check.snapshot.CheckOptions;
+import dev.shelfmark.tool.migrate.preflight.KafkaRules;
 import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.tool.report.Report;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
@@ -37,8 +38,6 @@ final class Assessor {
     private final ToolContext context;
     private final ProgressDisplay progress;
     private final MetadataTopicCopy copy;
-    private final EventCounter events;
-    private final TrialImport trial;
 
     /** An assessment, and the findings for its HTML report. */
     record Result(Assessment assessment, Report report) {}
@@ -48,8 +47,6 @@ final class Assessor {
         this.context = context;
         this.progress = progress;
         this.copy = copy;
-        this.events = copy.events();
-        this.trial = copy.trial();
     }
 
     /**
@@ -58,9 +55,11 @@ final class Assessor {
      * @param bucket the bucket to compare with, or null
      */
     Result assess(CheckOptions options, @Nullable BucketComparison bucket) {
+        EventCounter events = copy.events();
+        TrialImport trial = copy.trial();
         ClusterLayout layout = kafka.layout();
         List<Obstacle> obstacles = new ArrayList<>(trial.checkLayout(layout));
-        trial.oldBrokers(layout).ifPresent(obstacles::add);
+        KafkaRules.oldBrokers(kafka, layout).ifPresent(obstacles::add);
         long began = System.nanoTime();
         copy.catchUp();
         Duration readTime = Duration.ofNanos(System.nanoTime() - began);
@@ -116,8 +115,8 @@ final class Assessor {
 
     private ConsistencyChecker checker(CheckOptions options, @Nullable BucketComparison bucket) {
         progress.line("checking the segments");
-        ConsistencyChecker checker =
-                new Checkers(PartitionFilter.ALL, kafka, options, context, progress).ofCopy(kafka.clusterId(), copy);
+        ConsistencyChecker checker = new Checkers(PartitionFilter.ALL, kafka, options, context, progress)
+                .ofCopy(kafka.clusterId(), copy, null);
         if (bucket != null) {
             bucket.listFor(checker);
         }
@@ -127,8 +126,8 @@ final class Assessor {
     private Assessment.Counts counts(List<LiveTotals> partitions, Duration readTime) {
         long live = partitions.stream().mapToLong(LiveTotals::live).sum();
         return new Assessment.Counts(
-                events.events(),
-                trial.skippedEvents(),
+                copy.events().events(),
+                copy.trial().skippedEvents(),
                 readTime.toMillis(),
                 partitions.size() + copy.forgottenPartitions(),
                 live,
@@ -137,7 +136,7 @@ final class Assessor {
                 partitions.stream()
                         .mapToLong(each -> each.finished() - each.readable())
                         .sum(),
-                events.uploads() - live);
+                copy.events().uploads() - live);
     }
 
     private static List<Assessment.TopicSize> largestTopics(List<LiveTotals> partitions) {

@@ -257,7 +257,7 @@ public final class TrialImport implements AutoCloseable {
             ClusterLayout layout = run.kafka.layout();
             mayLackOldSegments = !layout.seesAllTopics()
                     || !run.kafka.leaderlessTieredPartitions().isEmpty()
-                    || oldBrokers(layout).isPresent()
+                    || KafkaRules.oldBrokers(run.kafka, layout).isPresent()
                     || !missingOffsets().isEmpty();
         }
     }
@@ -280,11 +280,6 @@ public final class TrialImport implements AutoCloseable {
     /** Returns the number of events that the import skipped, such as the deletion of an unknown segment. */
     public long skippedEvents() {
         return skipped.count();
-    }
-
-    /** Returns an obstacle if brokers are older than Kafka 3.9. */
-    public Optional<Obstacle> oldBrokers(ClusterLayout layout) {
-        return KafkaRules.oldBrokers(run.kafka, layout);
     }
 
     /** Returns an obstacle if the imported topic does not keep all records. */

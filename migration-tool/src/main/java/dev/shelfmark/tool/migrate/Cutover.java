@@ -153,10 +153,7 @@ final class Cutover implements Switchover.Work {
         run.progress.line(CutoverMarker.IN_PLACE);
         // Kafka's own manager acknowledges a write only after reading it back, and it cannot read past the marker.
         // So this import finds every acknowledged write, even from a broker that the controller did not list.
-        MetadataTopic imported;
-        try (BulkLoader loader = run.state.claim()) {
-            imported = catchUp(loader);
-        }
+        MetadataTopic imported = importNewRecords();
         UntieredTopics untiered = new UntieredTopics(run);
         untiered.makeSafe();
         untieredTopics = untiered.names();

@@ -43,9 +43,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /**
  * {@code shelfmark migrate}: moves a cluster from Kafka's metadata topic to the catalogue, or continues a migration
@@ -68,9 +66,6 @@ import picocli.CommandLine.Spec;
         footer = {"", "Example:", "  shelfmark migrate --config owner.properties --bootstrap-server broker:9092"})
 public final class MigrateCommand extends ToolCommand {
     private static final String ROLLBACK_ABANDONED = "shelfmark migrate: a rollback was abandoned";
-
-    @Spec
-    private CommandSpec command = CommandSpec.create();
 
     @Mixin
     private final MigrationOptions options = new MigrationOptions();
@@ -152,7 +147,7 @@ public final class MigrateCommand extends ToolCommand {
     }
 
     private @Nullable BucketComparison openBucket() {
-        return BucketOptions.inFile(command)
+        return BucketOptions.inFile(spec())
                 .map(bucket -> new BucketComparison(
                         bucket.checkingBrokersFile(TrustedFiles.of(context())::requireForBucket), context()))
                 .orElse(null);
@@ -328,7 +323,7 @@ public final class MigrateCommand extends ToolCommand {
         if (stored.isPresent() && !importOnly) {
             abandonRollbackBesideSecondCluster(run);
         }
-        Preflight.require(run, goal());
+        Preflight.require(run, Preflight.check(run, goal()));
         roles.createIfAsked(run.administration, progress()::line);
         // Run this even if the schema exists, because a killed run may have left it without its grants.
         run.administration.migrate().forEach(step -> progress().line("done: " + step));

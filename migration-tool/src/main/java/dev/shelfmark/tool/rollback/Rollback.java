@@ -17,7 +17,6 @@ import dev.shelfmark.tool.migrate.switchover.Switchover;
 import dev.shelfmark.tool.support.cluster.DeletionMarks;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
-import dev.shelfmark.tool.support.groups.SkipOption;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.time.Duration;
@@ -26,7 +25,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -71,11 +69,7 @@ public final class Rollback implements Switchover.Work {
     private OverlapSearch overlaps = new OverlapSearch();
     private boolean lifted;
 
-    public Rollback(Migration run, Map<Integer, Long> afterMarker) {
-        this(run, afterMarker, new LossCheck(run, Optional.empty(), false, new SkipOption()));
-    }
-
-    private Rollback(Migration run, Map<Integer, Long> afterMarker, LossCheck losses) {
+    Rollback(Migration run, Map<Integer, Long> afterMarker, LossCheck losses) {
         this.run = run;
         this.losses = losses;
         this.afterMarker = afterMarker;
@@ -162,7 +156,7 @@ public final class Rollback implements Switchover.Work {
         Map<Uuid, TopicInfo> topics = run.kafka.topics();
         Map<Integer, List<TopicIdPartition>> partitions = new HashMap<>();
         for (ListedPartition listed : run.store.listing().partitions(run.clusterId)) {
-            if (DeletionMarks.isOn(listed)) {
+            if (DeletionMark.isOn(listed)) {
                 liftDeletionMark(listed);
             }
             TopicIdPartition partition = CountedSegments.named(listed, topics);
@@ -247,7 +241,7 @@ public final class Rollback implements Switchover.Work {
         List<RemoteLogMetadata> missing =
                 new MissingEvents(partition, inTopic).find(summary, Utils.toList(catalogue.list(Function.identity())));
         if (cache != null && missing.isEmpty()) {
-            verification.compare(cache, partition, catalogue);
+            verification.compare(cache, partition, catalogue, /* withStoredOffsets= */ false);
         } else if (!missing.isEmpty() || summary.liveSegments() > 0) {
             uncompared.add(partition);
         }

@@ -200,7 +200,7 @@ public final class RollbackCommand extends ToolCommand {
         if (options.metadataTopicPartitions != null) {
             Preflight.requireAclsOnNewTopic(run);
         }
-        Switchover switchover = new Switchover(run, Switchover.Route.TO_THE_TOPIC);
+        Switchover switchover = new Switchover(run, Switchover.Route.TO_THE_TOPIC, new ReplicaGuard(run));
         switchover.awaitBrokers();
         boolean hasRetired = retirement.apply();
         Rollback work = Rollback.prepare(run, losses);

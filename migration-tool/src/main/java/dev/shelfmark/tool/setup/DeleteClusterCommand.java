@@ -68,8 +68,7 @@ public final class DeleteClusterCommand extends ToolCommand {
     }
 
     private void requireNoRunningBrokers(ClusterRecord cluster) {
-        ClusterStatus status = ClusterStatus.read(
-                target().administration(), clusterId, context().now());
+        ClusterStatus status = target().status(clusterId);
         if (!brokersAreGone && status.refusals().isCatalogueRefused()) {
             throw CommandException.refused("brokers of cluster " + clusterId
                     + " may still be running, because brokers that have refused the catalogue do not write"

@@ -44,8 +44,7 @@ public final class ForgetBrokerCommand extends ToolCommand {
         String broker = "broker " + brokerId + " of cluster " + clusterId;
         StoreAdministration administration = target().administration();
         requireUnregistered();
-        ClusterStatus status =
-                ClusterStatus.read(administration, clusterId, context().now());
+        ClusterStatus status = target().status(clusterId);
         Optional<BrokerHeartbeat> last = status.heartbeats().stream()
                 .filter(beat -> beat.brokerId() == brokerId)
                 .findFirst();

@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.setup;
 
-import dev.shelfmark.audit.status.ClusterStatus;
 import dev.shelfmark.audit.status.StateMeaning;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.CatalogueCondition;
@@ -95,10 +94,7 @@ public final class StateSetCommand extends ToolCommand {
         }
         requireSafe(current);
         target().clusters().move(current, next, note);
-        boolean refused = ClusterStatus.read(
-                        target().administration(), clusterId, context().now())
-                .refusals()
-                .isCatalogueRefused();
+        boolean refused = target().status(clusterId).refusals().isCatalogueRefused();
         out().println("cluster " + clusterId + " is " + StateMeaning.name(next) + ": "
                 + (refused
                         ? "tiered storage remains paused as long as a broker refuses the catalogue"
@@ -202,7 +198,7 @@ public final class StateSetCommand extends ToolCommand {
             new ClusterIdentity(target().store(), cluster)
                     .requireSameCluster(context().now());
             List<Coverage.Gap> gaps = ExpiredOffsets.leaveOut(
-                    Coverage.gaps(cluster, target().store()),
+                    Coverage.gaps(cluster, target().store(), all -> true),
                     cluster,
                     target().listing(),
                     context().now());

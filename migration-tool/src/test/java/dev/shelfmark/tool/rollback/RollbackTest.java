@@ -16,7 +16,6 @@ import dev.shelfmark.tool.support.cluster.DeletionMarks;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.UUID;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -96,6 +95,6 @@ class RollbackTest {
     }
 
     private static boolean pass(ImportFixture catalogue, MemoryBrokers topic, Verification verification) {
-        return new Rollback(catalogue.migration(topic), Map.of()).exportAndCompare(verification);
+        return Rollbacks.of(catalogue.migration(topic)).exportAndCompare(verification);
     }
 }

@@ -6,7 +6,6 @@ import dev.shelfmark.audit.Filter;
 import dev.shelfmark.audit.Partition;
 import dev.shelfmark.audit.UnreadableRow;
 import dev.shelfmark.catalogue.rules.DeletionMark;
-import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
@@ -148,10 +147,7 @@ public record CatalogueRows(CatalogueListing listing, Runnable beforeEachRequest
                             kinds.iterator(),
                             kept -> reporting(scanned.segments(kept), partition.key())
                                     .iterator());
-                    return new PartitionRows(
-                            partition,
-                            stored.map(
-                                    row -> isMarked(partition) ? DeletionMark.covered(row, partition.version()) : row));
+                    return new PartitionRows(partition, stored.map(row -> DeletionMark.applyTo(row, partition)));
                 })
                 .iterator();
     }
@@ -162,7 +158,7 @@ public record CatalogueRows(CatalogueListing listing, Runnable beforeEachRequest
      */
     Iterator<PartitionRows> segments(List<ListedPartition> partitions, Conditions conditions) {
         Optional<Kept> kept = conditions.searchable();
-        Predicate<ListedPartition> byStore = partition -> kept.isPresent() && !isMarked(partition);
+        Predicate<ListedPartition> byStore = partition -> kept.isPresent() && !DeletionMark.isOn(partition);
         Iterator<Pages<SegmentRecord>> searched = scan().search(
                         keys(partitions.stream().filter(byStore).toList()),
                         kept.orElse(Kept.LIVE),
@@ -201,10 +197,6 @@ public record CatalogueRows(CatalogueListing listing, Runnable beforeEachRequest
                 .filter(each -> having.contains(each.key())
                         || !clusters.contains(each.key().clusterId()))
                 .toList();
-    }
-
-    static boolean isMarked(ListedPartition partition) {
-        return partition.deletion() == PartitionDeletion.ALL_SEGMENTS_IN_DELETION;
     }
 
     /**

@@ -5,6 +5,7 @@ import dev.shelfmark.audit.Partition;
 import dev.shelfmark.audit.PartitionTotals;
 import dev.shelfmark.audit.Segment;
 import dev.shelfmark.audit.Topic;
+import dev.shelfmark.catalogue.rules.DeletionMark;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.admin.ListedPartition;
@@ -40,8 +41,7 @@ final class TopicTotals {
     /** Lets the store compute the totals where it can, and reads the rows of the remaining partitions. */
     List<Topic> fromStore() {
         Map<Boolean, List<ListedPartition>> byStore = partitions.stream()
-                .collect(Collectors.partitioningBy(
-                        each -> conditions.fitTotalsOfStore() && !CatalogueRows.isMarked(each)));
+                .collect(Collectors.partitioningBy(each -> conditions.fitTotalsOfStore() && !DeletionMark.isOn(each)));
         rows.addUp(byStore.getOrDefault(true, List.of()), conditions.criteria(), newSinceMs, this::add);
         addRows(byStore.getOrDefault(false, List.of()), (partition, record) -> {});
         return topics();

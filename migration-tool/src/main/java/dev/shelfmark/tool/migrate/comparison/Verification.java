@@ -187,12 +187,12 @@ public final class Verification {
                 .toList();
     }
 
-    /** Compares one partition, and adds the outcome to the results. */
-    public void compare(KafkaCache cache, TopicIdPartition partition, PartitionIndex catalogue) {
-        compare(cache, partition, catalogue, false);
-    }
-
-    private void compare(
+    /**
+     * Compares one partition, and adds the outcome to the results.
+     *
+     * @param withStoredOffsets whether to {@linkplain PartitionComparison#compareStoredOffsets compare these} too
+     */
+    public void compare(
             KafkaCache cache, TopicIdPartition partition, PartitionIndex catalogue, boolean withStoredOffsets) {
         checkCancelled.run();
         PartitionKey key = run.key(partition);

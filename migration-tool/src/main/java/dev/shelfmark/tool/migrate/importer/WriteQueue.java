@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.migrate.importer;
 
+import dev.shelfmark.errors.Causes;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
@@ -60,10 +61,7 @@ final class WriteQueue {
         } catch (CompletionException e) {
             // The later writes never begin, and would only repeat this failure.
             writes.clear();
-            if (e.getCause() instanceof Error error) {
-                throw error;
-            }
-            throw e.getCause() instanceof RuntimeException failure ? failure : e;
+            throw Causes.unwrap(e);
         }
     }
 }

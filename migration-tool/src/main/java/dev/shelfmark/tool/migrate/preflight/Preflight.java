@@ -59,14 +59,9 @@ public final class Preflight {
     }
 
     /**
-     * Fails if there is a blocking obstacle, and otherwise prints the warnings. Obstacles that are normal during a
+     * Fails if {@link #check} has found a blocking obstacle, and otherwise prints the warnings. Obstacles that are normal during a
      * rolling restart are ignored, because the command waits for them to clear.
      */
-    public static void require(Migration run, Goal wanted) {
-        require(run, check(run, wanted));
-    }
-
-    /** Like {@link #require(Migration, Goal)}, for obstacles that {@link #check} has returned. */
     public static void require(Migration run, List<Obstacle> obstacles) {
         List<Obstacle> found =
                 obstacles.stream().filter(each -> !each.isAwaited()).toList();

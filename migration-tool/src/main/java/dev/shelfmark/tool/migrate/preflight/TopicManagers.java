@@ -13,7 +13,7 @@ import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** Reads what the brokers of a migrating cluster report about Kafka's own manager. */
@@ -106,9 +106,9 @@ public final class TopicManagers {
         }
         run.cancellation.poll(
                 Deadline.in(FOR_A_PROBE), () -> reporting(TopicManagerStatus.CHECKING::equals), List::isEmpty);
-        Map<Integer, Boolean> registered = run.kafka.registeredBrokers();
+        Set<Integer> active = run.kafka.activeBrokers();
         List<String> failures = failing().stream()
-                .filter(beat -> registered.getOrDefault(beat.brokerId(), false))
+                .filter(beat -> active.contains(beat.brokerId()))
                 .map(this::explain)
                 .toList();
         if (!failures.isEmpty()) {

@@ -1,9 +1,7 @@
 package dev.shelfmark.tool.migrate.shared;
 
-import com.google.common.collect.Maps;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.util.Optional;
-import java.util.Set;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 
@@ -14,9 +12,8 @@ public final class ZooKeeperCheck {
 
     /** Returns an obstacle only if a broker says that it uses ZooKeeper, and so none if the brokers hide their settings. */
     public static Optional<Obstacle> find(Brokers kafka) {
-        Set<Integer> running = Maps.filterValues(kafka.registeredBrokers(), Boolean::booleanValue)
-                .keySet();
-        return kafka.brokerSettings(running).entrySet().stream()
+
+        return kafka.brokerSettings(kafka.activeBrokers()).entrySet().stream()
                 .filter(broker -> usesZooKeeper(broker.getValue()))
                 .findFirst()
                 .map(broker -> Obstacle.error(

@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
 
@@ -352,24 +351,21 @@ final class BrokerAcknowledgements {
     private List<Missing> missing(ClusterRecord record, Question question, long waitedNanos) {
         try {
             Map<Integer, BrokerHeartbeat> beats = beats();
-            Map<Integer, Boolean> registered = run.kafka.registeredBrokers();
-            running = registered.keySet().stream()
-                    .filter(id -> registered.getOrDefault(id, false))
-                    .collect(Collectors.toSet());
+            running = run.kafka.activeBrokers();
             List<Missing> missing = new ArrayList<>();
-            registered.forEach((id, serves) -> {
+            running.forEach(id -> {
                 BrokerHeartbeat beat = beats.get(id);
-                String objection = serves ? objection(id, beat, record, record.migrating() && isSilent(id)) : "";
+                String objection = objection(id, beat, record, record.migrating() && isSilent(id));
                 if (!objection.isEmpty()) {
                     missing.add(new Missing(objection, mayAcknowledge(beat, record)));
-                } else if (serves && question.needsFreshHeartbeat(record) && hasUnchangedHeartbeat(id, beat)) {
+                } else if (question.needsFreshHeartbeat(record) && hasUnchangedHeartbeat(id, beat)) {
                     missing.add(stoodStill(id, record, question));
                 }
             });
             if (question == Question.ACKNOWLEDGED) {
                 // If the database has lost our revision, we would wait for acknowledgements in vain.
                 run.state.requireUnchangedRecord();
-                missing.addAll(goneWithoutAcknowledgement(beats, registered, record, waitedNanos));
+                missing.addAll(goneWithoutAcknowledgement(beats, record, waitedNanos));
             }
             return missing;
         } catch (StoreException.Unavailable | StoreException.OutcomeUnknown e) {
@@ -389,13 +385,10 @@ final class BrokerAcknowledgements {
      * they cannot write. A broker that stopped after acknowledging the drain cannot write either.
      */
     private List<Missing> goneWithoutAcknowledgement(
-            Map<Integer, BrokerHeartbeat> beats,
-            Map<Integer, Boolean> registered,
-            ClusterRecord record,
-            long waitedNanos) {
+            Map<Integer, BrokerHeartbeat> beats, ClusterRecord record, long waitedNanos) {
         List<Missing> missing = new ArrayList<>();
         for (BrokerHeartbeat beat : beats.values()) {
-            boolean serves = registered.getOrDefault(beat.brokerId(), false);
+            boolean serves = running.contains(beat.brokerId());
             long left = beat.lease().plus(MARGIN).toNanos() - waitedNanos;
             boolean hasAcknowledged = acknowledges(beat, record)
                     && !pulse(beat).equals(Objects.requireNonNull(seenAtDrain).get(beat.brokerId()));

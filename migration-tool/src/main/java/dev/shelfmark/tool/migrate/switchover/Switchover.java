@@ -75,10 +75,6 @@ public final class Switchover {
         boolean reversible();
     }
 
-    public Switchover(Migration run, Route route) {
-        this(run, route, new ReplicaGuard(run));
-    }
-
     /** @param replicas decides whether the operator may be advised to restart a broker */
     public Switchover(Migration run, Route route, ReplicaGuard replicas) {
         this.run = run;

@@ -20,7 +20,7 @@ import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.tool.migrate.ImportFixture;
 import dev.shelfmark.tool.migrate.RandomHistory;
 import dev.shelfmark.tool.migrate.importer.EventDecoder;
-import dev.shelfmark.tool.rollback.Rollback;
+import dev.shelfmark.tool.rollback.Rollbacks;
 import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
@@ -72,7 +72,7 @@ public final class ComparisonTest {
 
     /** Makes a pass of a rollback over a topic that has all events. Returns whether the pass found the topic complete. */
     private boolean rollbackPass(ImportFixture catalogue) {
-        return new Rollback(catalogue.migration(topic), Map.of()).exportAndCompare(catalogue.verification(topic));
+        return Rollbacks.of(catalogue.migration(topic)).exportAndCompare(catalogue.verification(topic));
     }
 
     /** The claim's renewal is not thread-safe, and the check of a migration renews the claim. */
@@ -281,7 +281,7 @@ public final class ComparisonTest {
                     topic.localStarts.put(new TopicIdPartition(TOPIC, number, "orders"), 20L);
                 }
                 requests.set(0);
-                assertThat(Coverage.gaps(topic, store)).isEmpty();
+                assertThat(Coverage.gaps(topic, store, all -> true)).isEmpty();
                 assertThat(requests)
                         .as("the search for missing offsets reads sets too")
                         .hasValueLessThan(100);
@@ -289,8 +289,7 @@ public final class ComparisonTest {
                 MemoryBrokers emptyTopic = new MemoryBrokers(ImportFixture.CLUSTER, 1);
                 emptyTopic.createMetadataTopic(1, (short) 1);
                 requests.set(0);
-                new Rollback(catalogue.migration(emptyTopic), Map.of())
-                        .exportAndCompare(catalogue.verification(emptyTopic));
+                Rollbacks.of(catalogue.migration(emptyTopic)).exportAndCompare(catalogue.verification(emptyTopic));
                 assertThat(emptyTopic.size()).isEqualTo(topic.size());
                 assertThat(requests)
                         .as("an export does not read the cluster's record for each partition")

@@ -145,7 +145,7 @@ public final class CheckCommand extends ToolCommand {
 
     private CheckSummary check(
             CheckSession session, ConsistencyChecker checker, @Nullable DataCheck data, Consumer<List<Finding>> found) {
-        boolean rowsAreCurrent = !checker.isTopicSourceOfTruth();
+        boolean rowsAreCurrent = checker.whyOutdated().isEmpty();
         if (rowsAreCurrent && !options.trustBucket) {
             checker.distrustBucket(modeOf(checker.topics().status().state()));
         }

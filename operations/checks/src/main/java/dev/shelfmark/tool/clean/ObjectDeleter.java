@@ -8,7 +8,6 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -53,12 +52,11 @@ record ObjectDeleter(CheckSession session, Bucket bucket, Workers requests) {
      */
     static Map<String, QuarantineStatus> requireReadyClusters(CheckSession session, boolean hasUnknownTopics) {
         String own = Objects.requireNonNull(session.brokers()).clusterId();
-        StoreAdministration administration = session.store().administration();
+
         Map<String, QuarantineStatus> statuses = new HashMap<>();
         for (ClusterRecord cluster : session.listing().clusters()) {
             String id = cluster.clusterId();
-            ClusterStatus status =
-                    ClusterStatus.read(administration, id, session.context().now());
+            ClusterStatus status = session.store().status(id);
             boolean isBeside = status.state() == ClusterState.BRIDGED && !id.equals(own);
             if (status.state() == ClusterState.RECOVERING && cluster.condition() == CatalogueCondition.REPLACED) {
                 throw replaced(id);

@@ -31,10 +31,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code shelfmark explain}: tells whether a topic is tiered, where its data is, and what retention deletes. */
 @Command(
@@ -104,9 +102,6 @@ public final class ExplainCommand extends ToolCommand {
     @Mixin
     private final OutputOption output = new OutputOption();
 
-    @Spec
-    private CommandSpec command = CommandSpec.create();
-
     @Override
     protected boolean onlyReads() {
         return true;
@@ -138,8 +133,9 @@ public final class ExplainCommand extends ToolCommand {
             exitWith(ExitCode.REFUSED.code());
         }
         TopicLookup lookup = new TopicLookup(target().pacedListing(), brokers, cluster.id());
-        if (brokers != null && probe.isLeftToUs() && !probe.isOn(brokers)) {
-            err().note(ProbeOption.OFF_BEFORE_4);
+        if (brokers != null) {
+            // We ask only for the note, because the checker decides for itself.
+            probe.isOn(brokers, err()::note);
         }
         TopicExplanation explanation = explain(lookup, lookup.find(topic), overrides);
         return problemsOfCopy.map(explanation::fromMetadataTopic).orElse(explanation);
@@ -149,7 +145,7 @@ public final class ExplainCommand extends ToolCommand {
     private TopicExplanation explain(
             TopicLookup lookup, TopicLookup.Topic found, RetentionForecast.Overrides overrides) {
         List<String> omissions = new ArrayList<>();
-        try (BucketComparison bucket = cluster.excludesBrokers() ? null : BucketComparison.ofFile(command, context())) {
+        try (BucketComparison bucket = cluster.excludesBrokers() ? null : BucketComparison.ofFile(spec(), context())) {
             if (bucket != null) {
                 ConsistencyChecker checker = newChecker(lookup, found);
                 if (checker.isInUse()) {

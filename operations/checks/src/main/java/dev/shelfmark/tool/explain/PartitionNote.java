@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.explain;
 
+import dev.shelfmark.tool.support.console.Formats;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -7,7 +8,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /**
  * What {@code explain} has found in one partition.
@@ -44,10 +44,7 @@ record PartitionNote(int partition, Statement statement, long sinceMs, String va
         if (partitions.isEmpty()) {
             return "";
         }
-        String named =
-                partitions.stream().limit(NAMED_PARTITIONS).map(String::valueOf).collect(Collectors.joining(", "));
-        int more = partitions.size() - NAMED_PARTITIONS;
         String noun = partitions.size() == 1 ? "partition " : "partitions ";
-        return " The same applies to " + noun + named + (more > 0 ? " and " + more + " more." : ".");
+        return " The same applies to " + noun + Formats.some(partitions, NAMED_PARTITIONS) + ".";
     }
 }

@@ -25,9 +25,7 @@ import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code shelfmark segments}: lists segments with all their fields. */
 @Command(
@@ -109,9 +107,6 @@ public final class SegmentsCommand extends InspectCommand {
                     "The storage plugin's key.prefix. The default is the prefix of the bucket in the configuration file.")
     private @Nullable String prefix;
 
-    @Spec
-    private CommandSpec command = CommandSpec.create();
-
     private @Nullable SegmentLayout layout;
 
     @Mixin
@@ -131,8 +126,7 @@ public final class SegmentsCommand extends InspectCommand {
         validate();
         layout = layoutName == null ? null : SegmentLayout.named(layoutName);
         if (layout != null && prefix == null) {
-            prefix =
-                    BucketOptions.inFile(command).map(BucketOptions::readPrefix).orElse(null);
+            prefix = BucketOptions.inFile(spec()).map(BucketOptions::readPrefix).orElse(null);
             if (prefix == null) {
                 err().note("the keys lack the storage plugin's key.prefix. If it has one, add --prefix");
             }

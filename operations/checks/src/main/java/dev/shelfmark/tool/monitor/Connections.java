@@ -79,7 +79,7 @@ final class Connections implements AutoCloseable {
             String clusterId = brokers.clusterId();
             Checkers checkers = new Checkers(filter, brokers, options, context, quietProgress());
             if (stores == null) {
-                return check.apply(checkers.ofCopy(clusterId, currentCopy(brokers.hasMetadataTopic())));
+                return check.apply(checkers.ofCopy(clusterId, currentCopy(brokers.hasMetadataTopic()), null));
             }
             StoreHandle store = stores.get();
             try {

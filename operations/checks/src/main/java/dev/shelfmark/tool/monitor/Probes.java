@@ -125,10 +125,7 @@ final class Probes implements Job, AutoCloseable {
         brokers = cluster;
         clusterId = cluster.clusterId();
         kafka4 = cluster.runKafka4();
-        boolean isOn = option.isOn(cluster);
-        if (!isOn && option.isLeftToUs()) {
-            log.note(ProbeOption.OFF_BEFORE_4);
-        }
+        boolean isOn = option.isOn(cluster, log::note);
         Map<TopicPartition, Target> found = isOn ? readTargets(cluster) : Map.of();
         targets = found;
         partitionProbedAt.keySet().retainAll(found.keySet());

@@ -140,7 +140,7 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
 
     private Set<Integer> unconfirmedBrokers(ClusterRecord cluster, Brokers brokers, Set<BrokerHeartbeat> earlier) {
         return Statuses.brokersWithout(
-                brokers.registeredBrokers(),
+                brokers.activeBrokers(),
                 ClusterStatus.read(administration(), checker.clusterId(), checker.now())
                         .runningBrokers(),
                 beat -> !earlier.contains(beat)

@@ -7,6 +7,7 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.store.cluster.QuarantinedPartition;
 import dev.shelfmark.tool.check.CheckSession;
+import dev.shelfmark.tool.check.finding.CheckSummary;
 import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.run.CheckRun;
@@ -25,7 +26,6 @@ import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.log.ExpiredOffsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -125,10 +125,12 @@ record OfflineRepair(
     private void requireTieringWouldResume(Brokers brokers) {
         Set<PartitionKey> leaderless = leaderlessPartitions();
         CheckScope scope = CheckScope.pausedExcept(leaderless);
-        RepairPlan plan = planFor(scope);
-        RepairPlan ofAllPartitions =
-                hasGapOutsideSelection(brokers, leaderless) ? plan.withLoss(FindingCause.GAP) : plan;
-        Optional<String> why = reasonToStayPaused(ofAllPartitions, leaderless);
+        RepairPlan.Builder builder = new RepairPlan.Builder(policy);
+        CheckSummary summary = checker.checkPartitions(scope, builder::add);
+        if (hasGapOutsideSelection(brokers, leaderless)) {
+            builder.addLoss(FindingCause.GAP);
+        }
+        Optional<String> why = reasonToStayPaused(builder.build(summary), leaderless);
         if (why.isPresent()) {
             showUnrepaired(scope);
             throw reason.toRefusal(
@@ -145,16 +147,12 @@ record OfflineRepair(
         if (checker.topics().listed().isEmpty() && checker.topics().unreadable().isEmpty()) {
             return;
         }
-        RepairPlan plan = planFor(scope);
+        RepairPlan.Builder builder = new RepairPlan.Builder(policy);
+        RepairPlan plan = builder.build(checker.checkPartitions(scope, builder::add));
         if (plan.hasRowsToGiveUp()) {
             showUnrepaired(scope);
             throw staysPaused(plan.reasonToStayPaused(checker).orElseThrow() + ". No row was changed");
         }
-    }
-
-    private RepairPlan planFor(CheckScope scope) {
-        RepairPlan.Builder builder = new RepairPlan.Builder(policy);
-        return builder.build(checker.checkPartitions(scope, builder::add));
     }
 
     private void showUnrepaired(CheckScope scope) {
@@ -223,9 +221,9 @@ record OfflineRepair(
      * that id.
      */
     private void awaitBrokers(Recovery recovery, Brokers brokers) {
-        Map<Integer, Boolean> registered = brokers.registeredBrokers();
+        Set<Integer> active = brokers.activeBrokers();
         if (brokerWait.until(
-                () -> havePaused(registered, recovery) || checker.refusals().isCatalogueRefused())) {
+                () -> havePaused(active, recovery) || checker.refusals().isCatalogueRefused())) {
             return;
         }
         if (brokers.hasMetadataTopic()) {
@@ -238,7 +236,7 @@ record OfflineRepair(
                         + " the catalogue later, repeat the repair");
     }
 
-    private boolean havePaused(Map<Integer, Boolean> brokers, Recovery recovery) {
+    private boolean havePaused(Set<Integer> brokers, Recovery recovery) {
         var heartbeats = session.store().administration().heartbeats(checker.clusterId());
         return Statuses.brokersWithout(brokers, heartbeats, recovery::isAcknowledgedBy)
                 .isEmpty();

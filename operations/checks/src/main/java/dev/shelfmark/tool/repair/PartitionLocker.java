@@ -21,7 +21,6 @@ import dev.shelfmark.tool.support.kafka.Brokers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -98,12 +97,12 @@ record PartitionLocker(StoreAdministration administration, Brokers brokers, Brok
      * Asks Kafka for the running brokers on every call, because Kafka takes a few seconds to notice that one has died.
      */
     private Set<Integer> brokersYetToAcknowledge(long revision) {
-        Map<Integer, Boolean> registered = brokers.registeredBrokers();
+        Set<Integer> active = brokers.activeBrokers();
         CoordinationState coordination = coordination();
         Set<Integer> unacknowledged = new TreeSet<>();
         for (BrokerRecord broker : coordination.brokers()) {
             int id = broker.brokerId();
-            if (registered.getOrDefault(id, false)
+            if (active.contains(id)
                     && broker.registration().state() != BrokerRegistration.State.NONE
                     && !hasAcknowledged(coordination.statusOf(id), revision)) {
                 unacknowledged.add(id);

@@ -349,7 +349,7 @@ final class PartitionRepair implements Repair {
      * to appear in our listing of the bucket.
      */
     private QuarantineStatus readStatus() {
-        QuarantineStatus status = checker.readQuarantineStatus();
+        QuarantineStatus status = session.store().status(checker.clusterId()).quarantines();
         if (!status.hasSameHistoryAs(atStart)) {
             throw CommandException.refused("the database has failed over during the repair; run this again");
         }

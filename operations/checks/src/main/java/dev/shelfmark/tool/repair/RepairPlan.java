@@ -21,7 +21,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,22 +106,6 @@ record RepairPlan(
         return Optional.empty();
     }
 
-    /** Returns a copy of this plan with an additional loss that was found by a separate check. */
-    RepairPlan withLoss(FindingCause cause) {
-        List<FindingCause> all =
-                Stream.concat(losses.stream(), Stream.of(cause)).distinct().toList();
-        return new RepairPlan(
-                policy,
-                summary,
-                reasonToRecover,
-                topicsToRetire,
-                topicsWithExpiredRows,
-                unfinished,
-                all,
-                true,
-                notApplied);
-    }
-
     /** Collects a plan without keeping the findings, of which there may be millions. */
     static final class Builder {
 
@@ -193,6 +176,12 @@ record RepairPlan(
 
         void addNotApplied(int changes) {
             notApplied += changes;
+        }
+
+        /** Adds a loss that a separate check has found. */
+        void addLoss(FindingCause cause) {
+            losses.add(cause);
+            hasUnexpectedLoss = true;
         }
 
         RepairPlan build(CheckSummary summary) {

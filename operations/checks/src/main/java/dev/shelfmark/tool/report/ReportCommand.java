@@ -27,9 +27,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code shelfmark report}: writes an HTML file about the catalogue. */
 @Command(
@@ -53,9 +51,6 @@ public final class ReportCommand extends InspectCommand {
 
     @Mixin
     private final CheckOptions options = new CheckOptions();
-
-    @Spec
-    private CommandSpec command = CommandSpec.create();
 
     @Override
     protected void run(CatalogueReader reader) {
@@ -91,7 +86,7 @@ public final class ReportCommand extends InspectCommand {
             if (!ownsBucket
                     && (brokers != null
                             || isAboutAnotherCluster()
-                            || BucketOptions.inFile(command).isPresent())) {
+                            || BucketOptions.inFile(spec()).isPresent())) {
                 warn(
                         report,
                         "cluster " + cluster
@@ -112,7 +107,7 @@ public final class ReportCommand extends InspectCommand {
     private CheckSummary check(Supplier<ConsistencyChecker> newChecker, boolean ownsBucket, Report report) {
         Consumer<List<Finding>> found = findings -> findings.forEach(finding -> add(finding, report));
         boolean isListed = false;
-        try (BucketComparison bucket = ownsBucket ? BucketComparison.ofFile(command, context()) : null) {
+        try (BucketComparison bucket = ownsBucket ? BucketComparison.ofFile(spec(), context()) : null) {
             if (bucket != null) {
                 ConsistencyChecker checker = newChecker.get();
                 bucket.listFor(checker);

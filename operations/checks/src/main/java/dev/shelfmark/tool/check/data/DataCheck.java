@@ -14,7 +14,6 @@ import dev.shelfmark.tool.storage.reader.SegmentIndexes;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.cli.Workers;
-import dev.shelfmark.tool.support.cluster.DeletionMarks;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -115,7 +114,7 @@ public final class DataCheck implements AutoCloseable {
         return Streams.stream(listing.segments(partition.key(), CatalogueListing.Kept.LIVE)
                         .onUnreadable(row -> {})
                         .beforeEachPage(context::requireRunning))
-                .filter(row -> DeletionMarks.applyTo(row, partition).finished()
+                .filter(row -> DeletionMark.applyTo(row, partition).finished()
                         && depths.apply(row.segmentId()) != Depth.NOTHING);
     }
 

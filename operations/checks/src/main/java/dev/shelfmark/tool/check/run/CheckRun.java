@@ -287,8 +287,8 @@ public final class CheckRun {
                     finding -> finding.action() instanceof Finding.MoveConsumers ? finding.withAction(null) : finding);
         }
         findings.addAll(RowRules.evaluate(snapshot));
-        List<Quarantine> quarantines =
-                topics.quarantinesAt(snapshot.key(), snapshot.rows().summary().version());
+        List<Quarantine> quarantines = topics.quarantineStatus()
+                .quarantinesAt(snapshot.key(), snapshot.rows().summary().version());
         if (scope.mode() == CatalogueMode.IN_USE && !quarantines.isEmpty()) {
             findings.add(Finding.ofQuarantines(snapshot.place(), quarantines));
         }

@@ -40,10 +40,6 @@ public record Checkers(
         return build(clusterId, listing, store, null, null);
     }
 
-    public ConsistencyChecker ofCopy(String clusterId, TopicCopy copy) {
-        return ofCopy(clusterId, copy, null);
-    }
-
     /** Returns a checker for a copy that stands in for an outdated store, if there is one. */
     public ConsistencyChecker ofCopy(String clusterId, TopicCopy copy, @Nullable StoreHandle outdated) {
         return build(clusterId, copy, copy.store().administration(), copy, outdated);

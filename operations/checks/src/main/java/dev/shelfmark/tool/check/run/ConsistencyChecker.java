@@ -3,7 +3,6 @@ package dev.shelfmark.tool.check.run;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Streams;
 import dev.shelfmark.audit.status.ClusterStatus;
-import dev.shelfmark.audit.status.QuarantineStatus;
 import dev.shelfmark.audit.status.Refusals;
 import dev.shelfmark.audit.status.StateMeaning;
 import dev.shelfmark.store.PartitionKey;
@@ -183,12 +182,8 @@ public final class ConsistencyChecker {
         return ClusterStatus.read(sources.administration(), sources.clusterId(), context.now());
     }
 
-    /** Whether this checker reads a catalogue although Kafka's metadata topic is the source of truth. */
-    public boolean isTopicSourceOfTruth() {
-        return whyOutdated().isPresent();
-    }
-
-    private Optional<String> whyOutdated() {
+    /** Returns why Kafka's metadata topic is the source of truth, although this checker reads a catalogue; empty if it is not. */
+    public Optional<String> whyOutdated() {
         return OutdatedCatalogue.why(topics.status(), sources.administration(), sources.listing(), sources.brokers());
     }
 
@@ -208,11 +203,6 @@ public final class ConsistencyChecker {
     public boolean isInUse() {
         return topics.status().state() == ClusterState.READY
                 && !topics.status().refusals().isCatalogueRefused();
-    }
-
-    /** Reads the current quarantines. The quarantines in {@link #topics} may be older. */
-    public QuarantineStatus readQuarantineStatus() {
-        return readStoredStatus().quarantines();
     }
 
     /** Whether the brokers run the plugin, and none has reported a problem with its protection of retention. */

@@ -15,7 +15,6 @@ import dev.shelfmark.tool.check.outcome.UploadCheck;
 import dev.shelfmark.tool.check.snapshot.CheckOptions;
 import dev.shelfmark.tool.check.snapshot.PartitionRows;
 import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
-import dev.shelfmark.tool.check.snapshot.ProbeOption;
 import dev.shelfmark.tool.check.snapshot.Sources;
 import dev.shelfmark.tool.check.snapshot.Topics;
 import dev.shelfmark.tool.support.console.Formats;
@@ -70,17 +69,9 @@ final class OutcomeCheck {
         this.retention = new RetentionCheck(sources, causes, options, now);
         this.logStarts = new LogStartCheck(leaders, observations.isSingleRun());
         this.lateEpochs = new LateEpochCheck(leaders, observations.isSingleRun());
-        this.reads = brokers != null && probes(brokers, options.probe)
+        this.reads = brokers != null && options.probe.isOn(brokers, notes)
                 ? new ReadCheck(sources, checker::requireRunning)
                 : null;
-    }
-
-    private boolean probes(Brokers brokers, ProbeOption option) {
-        boolean isOn = option.isOn(brokers);
-        if (!isOn && option.isLeftToUs()) {
-            notes.accept(ProbeOption.OFF_BEFORE_4);
-        }
-        return isOn;
     }
 
     /** Leaves out these partitions, and returns this check. */

@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.check.snapshot;
 
 import dev.shelfmark.tool.support.kafka.Brokers;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -8,7 +9,7 @@ import picocli.CommandLine.Option;
 public final class ProbeOption {
 
     /** What to tell an operator who has left the decision to us, if we do not probe. */
-    public static final String OFF_BEFORE_4 = "did not ask the leaders to read tiered records, because the cluster's"
+    private static final String OFF_BEFORE_4 = "did not ask the leaders to read tiered records, because the cluster's"
             + " metadata.version is below 4.0. On Kafka 3.9, such a read holds a request handler for as long as the"
             + " bucket hangs. Add --probe to accept that";
 
@@ -32,12 +33,15 @@ public final class ProbeOption {
         probe = Boolean.TRUE.equals(probe);
     }
 
-    /** Whether the answer of {@link #isOn} depends on the brokers' release. */
-    public boolean isLeftToUs() {
-        return probe == null;
-    }
-
-    public boolean isOn(Brokers brokers) {
-        return probe == null ? brokers.runKafka4() : probe;
+    /** Returns whether to probe, and leaves a note if only the brokers' release speaks against it. */
+    public boolean isOn(Brokers brokers, Consumer<String> notes) {
+        if (probe != null) {
+            return probe;
+        }
+        boolean isKafka4 = brokers.runKafka4();
+        if (!isKafka4) {
+            notes.accept(OFF_BEFORE_4);
+        }
+        return isKafka4;
     }
 }

@@ -2,6 +2,7 @@ package dev.shelfmark.tool.check.snapshot;
 
 import dev.shelfmark.audit.status.ClusterStatus;
 import dev.shelfmark.audit.status.QuarantineStatus;
+import dev.shelfmark.catalogue.rules.DeletionMark;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
@@ -18,7 +19,6 @@ import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.storage.bucket.ObjectName;
-import dev.shelfmark.tool.support.cluster.DeletionMarks;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.Brokers;
@@ -231,7 +231,7 @@ public final class Topics {
     private void markRecentIfChanged(PartitionKey key, List<SegmentRecord> stored, CheckOptions options, Instant now) {
         ListedPartition summary = Objects.requireNonNull(partitions.get(key));
         List<SegmentRecord> rows =
-                stored.stream().map(row -> DeletionMarks.applyTo(row, summary)).toList();
+                stored.stream().map(row -> DeletionMark.applyTo(row, summary)).toList();
         TopicExistence existence = TopicExistence.ofDeletedTopic(rows, options, now);
         // The most recently changed partition determines the status of the whole topic.
         if (existence == TopicExistence.RECENTLY_DELETED || isOfDeletedTopic(key)) {
@@ -286,12 +286,7 @@ public final class Topics {
 
     /** The quarantines that applied to a partition when it was listed. */
     public List<Quarantine> quarantinesOf(PartitionKey key) {
-        return quarantinesAt(key, version(key));
-    }
-
-    /** The quarantines that apply to a partition when it has the given version. */
-    public List<Quarantine> quarantinesAt(PartitionKey key, long version) {
-        return quarantineStatus.quarantinesAt(key, version);
+        return quarantineStatus.quarantinesAt(key, version(key));
     }
 
     /** Whether the brokers say that a partition's topic no longer exists. */

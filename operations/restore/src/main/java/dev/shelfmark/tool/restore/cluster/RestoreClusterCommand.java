@@ -24,9 +24,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code shelfmark restore cluster}: plans a new cluster, and writes the directories that its nodes start from. */
 @Command(
@@ -129,9 +127,6 @@ public final class RestoreClusterCommand extends ToolCommand {
     @Mixin
     private final OutputOption output = new OutputOption();
 
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
     @Override
     protected void run() {
         output.require(COLUMNS);
@@ -213,7 +208,7 @@ public final class RestoreClusterCommand extends ToolCommand {
                     + clusterId + "; correct --cluster or --settings-backup");
         }
         if (!choices.trustBackup) {
-            new BackupChoice(new BackupRuns(backupFile), spec, err()).requireNoBetterThan(backup);
+            new BackupChoice(new BackupRuns(backupFile), spec(), err()).requireNoBetterThan(backup);
         }
         return backup;
     }

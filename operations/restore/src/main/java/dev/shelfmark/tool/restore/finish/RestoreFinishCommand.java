@@ -32,9 +32,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code shelfmark restore finish}: checks the new cluster once it has started, and resumes its tiered storage. */
 @Command(
@@ -95,9 +93,6 @@ public final class RestoreFinishCommand extends ToolCommand {
     @Mixin
     private final BrokerOptions brokers = new BrokerOptions();
 
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
-
     @Override
     protected void run() {
         RowTransfer catalogue = new RowTransfer(target(), context(), progress());
@@ -141,8 +136,7 @@ public final class RestoreFinishCommand extends ToolCommand {
                             + ", but no longer because of its restore, so nothing was"
                             + " changed. Run 'shelfmark state' to see the next step, and run this again once the cluster is ready");
         }
-        ClusterStatus status = ClusterStatus.read(
-                target().administration(), cluster.clusterId(), context().now());
+        ClusterStatus status = target().status(cluster.clusterId());
         if (status.refusals().stopsBrokers()) {
             throw CommandException.refused("the brokers refuse the catalogue, so nothing was changed. If this command"
                     + " has made the cluster ready before, the database has gone back in time, and 'shelfmark state'"
@@ -208,7 +202,7 @@ public final class RestoreFinishCommand extends ToolCommand {
                     .withSteps(List.of(
                             "Stop that client, and check its records, which may for example have reused a schema id.",
                             "Let the saved records replace those with the same key:\n"
-                                    + SameCommand.with(spec, REPLACE)));
+                                    + SameCommand.with(spec(), REPLACE)));
         }
     }
 
@@ -245,7 +239,7 @@ public final class RestoreFinishCommand extends ToolCommand {
             });
         } else if (!limiting.isEmpty()) {
             report("retention is still suspended; when your groups have caught up, apply these limits with:");
-            report("    " + SameCommand.with(spec, RESUME));
+            report("    " + SameCommand.with(spec(), RESUME));
         }
     }
 

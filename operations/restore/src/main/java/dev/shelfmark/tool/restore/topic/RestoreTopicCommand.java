@@ -8,6 +8,7 @@ import dev.shelfmark.tool.storage.reader.OffsetRange;
 import dev.shelfmark.tool.storage.reader.PluginOptions;
 import dev.shelfmark.tool.storage.reader.RemoteStorage;
 import dev.shelfmark.tool.support.cli.CommandKeys;
+import dev.shelfmark.tool.support.cli.ConfigOption;
 import dev.shelfmark.tool.support.cli.Confirmation;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.cli.Workers;
@@ -139,7 +140,11 @@ public final class RestoreTopicCommand extends InspectCommand {
         exitWith(ExitCode.OK.code());
         output.require(COLUMNS);
         SegmentLayout names = SegmentLayout.named(
-                layout != null ? layout : setting(CommandKeys.BUCKET_LAYOUT).orElse("aiven"));
+                layout != null
+                        ? layout
+                        : ConfigOption.of(spec())
+                                .setting(CommandKeys.BUCKET_LAYOUT)
+                                .orElse("aiven"));
         Optional<ResultFile> objects = Optional.ofNullable(objectsFile).map(file -> new ResultFile("--objects", file));
         try (RemoteStorage storage = plugin.open()) {
             DeletedTopic topic = findDeleted(catalogue);

@@ -16,7 +16,6 @@ import com.azure.storage.common.policy.RequestRetryOptions;
 import com.azure.storage.common.policy.RetryPolicyType;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Strings;
-import com.google.common.base.Throwables;
 import dev.shelfmark.errors.Causes;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.io.InputStream;
@@ -150,8 +149,8 @@ final class AzureContainer implements ObjectStorage {
         try {
             return client.getBlobClient(key).openInputStream();
         } catch (RuntimeException e) {
-            BlobErrorCode code =
-                    answer(e).map(BlobStorageException::getErrorCode).orElse(null);
+            BlobStorageException answer = Causes.first(e, BlobStorageException.class);
+            BlobErrorCode code = answer == null ? null : answer.getErrorCode();
             if (BlobErrorCode.BLOB_NOT_FOUND.equals(code)) {
                 throw new NoSuchFileException(key);
             }
@@ -171,15 +170,9 @@ final class AzureContainer implements ObjectStorage {
         }
     }
 
-    private static Optional<BlobStorageException> answer(RuntimeException failure) {
-        return Throwables.getCausalChain(failure).stream()
-                .filter(BlobStorageException.class::isInstance)
-                .map(BlobStorageException.class::cast)
-                .findFirst();
-    }
-
     private CommandException failure(String action, RuntimeException e) {
-        String why = answer(e).map(AzureContainer::describe).orElseGet(() -> Causes.describeRoot(e));
+        BlobStorageException answer = Causes.first(e, BlobStorageException.class);
+        String why = answer == null ? Causes.describeRoot(e) : describe(answer);
         return StorageErrors.of(action, this + " at " + location.endpoint(), why, e);
     }
 

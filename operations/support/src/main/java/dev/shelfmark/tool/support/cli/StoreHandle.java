@@ -4,10 +4,6 @@ import dev.shelfmark.audit.status.ClusterStatus;
 import dev.shelfmark.audit.status.Problem;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.Retention;
-import dev.shelfmark.store.StoreContext;
-import dev.shelfmark.store.StoreContext.Role;
-import dev.shelfmark.store.StoreListener;
-import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.PacedListing;
 import dev.shelfmark.store.admin.StoreAdministration;
@@ -19,7 +15,6 @@ import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.kafka.common.config.ConfigException;
@@ -41,30 +36,13 @@ public final class StoreHandle {
     private @Nullable StoreHandle outdated;
     private boolean warned;
 
-    StoreHandle(
-            StoreProvider provider,
-            Map<String, Object> settings,
-            Retention retention,
-            Role role,
-            ToolContext context,
-            Messages err) {
-        this(
-                provider.name(),
-                () -> provider.open(
-                        new StoreContext(settings, retention, role, "shelfmark-command", StoreListener.NONE)),
-                null,
-                retention,
-                context,
-                err);
-    }
-
     /** @param outdated the store for which the copy stands in, which this handle then owns; null if there is none */
     StoreHandle(TopicCopy copy, @Nullable StoreHandle outdated, ToolContext context, Messages err) {
         this(MetadataTopic.NAME, copy::store, copy, Retention.NONE, context, err);
         this.outdated = outdated;
     }
 
-    private StoreHandle(
+    StoreHandle(
             String name,
             Supplier<CatalogueStore> opener,
             @Nullable TopicCopy copy,
@@ -124,6 +102,11 @@ public final class StoreHandle {
         return ClusterStatus.readAll(schemaAdministration(), context.now());
     }
 
+    /** Reads the status of one cluster, without asking Kafka. */
+    public ClusterStatus status(String clusterId) {
+        return ClusterStatus.read(administration(), clusterId, context.now());
+    }
+
     /** Returns access to the cluster records, which stamps each change with the command's user and the time. */
     public ClusterRecords clusters() {
         return new ClusterRecords(administration(), context.clock(), context.user());
@@ -173,8 +156,8 @@ public final class StoreHandle {
     /** Returns why this store's rows of a cluster are outdated, as {@link OutdatedCatalogue#why} does. */
     public Optional<String> whyOutdated(String clusterId, @Nullable Brokers brokers) {
         Brokers own = brokers != null && brokers.clusterId().equals(clusterId) ? brokers : null;
-        ClusterStatus status = ClusterStatus.read(administration(), clusterId, context.now());
-        return OutdatedCatalogue.why(status, administration(), listing(), own);
+
+        return OutdatedCatalogue.why(status(clusterId), administration(), listing(), own);
     }
 
     /** Closes the store. Only the code that created the handle should call this. */

@@ -3,7 +3,9 @@ package dev.shelfmark.tool.support.cli;
 import dev.shelfmark.audit.AuditException;
 import dev.shelfmark.audit.internal.SettingsFile;
 import dev.shelfmark.store.Retention;
+import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreContext.Role;
+import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.text.TextFiles;
 import dev.shelfmark.tool.support.aws.AwsLogin;
@@ -78,7 +80,8 @@ final class StoreOptions {
         try {
             Retention retention = new Retention(
                     retention(file, Retention.DELETED_SEGMENTS_SETTING), retention(file, Retention.HISTORY_SETTING));
-            return new StoreHandle(provider, settings, retention, role, context, err);
+            StoreContext opening = new StoreContext(settings, retention, role, "shelfmark-command", StoreListener.NONE);
+            return new StoreHandle(provider.name(), () -> provider.open(opening), null, retention, context, err);
         } catch (ConfigException e) {
             throw CommandException.usage(file + ": " + e.getMessage(), e);
         }

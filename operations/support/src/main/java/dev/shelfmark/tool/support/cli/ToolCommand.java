@@ -78,9 +78,8 @@ public abstract class ToolCommand implements Callable<Integer> {
         return ToolContext.of(spec);
     }
 
-    /** Returns a setting of {@link CommandKeys}; empty if the configuration file lacks it. */
-    protected final Optional<String> setting(String key) {
-        return config.setting(key);
+    protected final CommandSpec spec() {
+        return spec;
     }
 
     /**

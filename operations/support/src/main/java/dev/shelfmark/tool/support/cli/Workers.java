@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.support.cli;
 
+import dev.shelfmark.errors.Causes;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -65,10 +66,7 @@ public final class Workers implements AutoCloseable {
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             } catch (ExecutionException e) {
-                if (e.getCause() instanceof Error error) {
-                    throw error;
-                }
-                throw e.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(e);
+                throw Causes.unwrap(e);
             }
         }
         throw CommandException.refused("stopped; run the same command again to continue");

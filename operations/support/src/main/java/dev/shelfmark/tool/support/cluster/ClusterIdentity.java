@@ -129,22 +129,17 @@ public record ClusterIdentity(CatalogueStore store, Brokers brokers) {
 
     /** Returns the running brokers whose settings name Kafka's own manager. Brokers that hide theirs are left out. */
     public Set<Integer> brokersWithoutPlugin() {
-        return new TreeSet<>(
-                Maps.filterValues(brokers.brokerSettings(running()), ClusterIdentity::namesKafkasOwnManager)
-                        .keySet());
+        return new TreeSet<>(Maps.filterValues(
+                        brokers.brokerSettings(brokers.activeBrokers()), ClusterIdentity::namesKafkasOwnManager)
+                .keySet());
     }
 
     /** Returns the running brokers whose manager neither their settings nor a heartbeat reveals. */
     public Set<Integer> brokersWithUnknownManager(Instant now) {
-        Set<Integer> unknown = new TreeSet<>(running());
+        Set<Integer> unknown = new TreeSet<>(brokers.activeBrokers());
         unknown.removeAll(brokerIds(currentHeartbeats(readStatus(now))));
         unknown.removeAll(brokers.brokerSettings(unknown).keySet());
         return unknown;
-    }
-
-    private Set<Integer> running() {
-        return Maps.filterValues(brokers.registeredBrokers(), Boolean::booleanValue)
-                .keySet();
     }
 
     /** Anybody with a broker's login can choose the name of a process. */

@@ -10,6 +10,7 @@ import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StoreException;
+import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.groups.LostRange;
 import dev.shelfmark.tool.support.groups.Remedy;
 import dev.shelfmark.tool.support.kafka.Answer;
@@ -71,14 +72,9 @@ public final class Coverage {
     private Coverage() {}
 
     /**
-     * Finds the gaps in all tiered partitions, up to each leader's latest tiered offset. A partition with corrupt rows
-     * is treated as having no segments at all.
+     * Finds the gaps in the wanted partitions, each of which must have a leader, up to its latest tiered offset. A
+     * partition with corrupt rows is treated as having no segments at all.
      */
-    public static List<Gap> gaps(Brokers brokers, CatalogueStore store) {
-        return gaps(brokers, store, all -> true);
-    }
-
-    /** Finds the gaps in the wanted partitions, each of which must have a leader. */
     public static List<Gap> gaps(Brokers brokers, CatalogueStore store, Predicate<TopicIdPartition> wanted) {
         return gaps(brokers, brokers.clusterId(), store, brokers.tieredOffsets(wanted));
     }
@@ -136,7 +132,7 @@ public final class Coverage {
 
     /** Describes gaps in a few words, such as "orders-0 (offsets 0 to 99) and 3 more". */
     public static String describe(List<Gap> gaps) {
-        return gaps.get(0) + (gaps.size() == 1 ? "" : " and " + (gaps.size() - 1) + " more");
+        return Formats.some(gaps, 1);
     }
 
     /**

@@ -147,9 +147,7 @@ public final class CutoverMarker {
      * @param checkCancelled throws if the command was stopped
      */
     public static void createTopic(Brokers kafka, int partitions, Runnable checkCancelled) {
-        long running = kafka.registeredBrokers().values().stream()
-                .filter(Boolean::booleanValue)
-                .count();
+        int running = kafka.activeBrokers().size();
         kafka.createMetadataTopic(partitions, (short) Math.min(MOST_REPLICAS, running));
         Deadline.in(FOR_A_NEW_TOPIC).await(POLL, () -> {
             checkCancelled.run();

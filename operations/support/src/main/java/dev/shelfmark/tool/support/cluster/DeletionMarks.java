@@ -5,13 +5,11 @@ import dev.shelfmark.catalogue.rules.PartitionUpdate;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
 import dev.shelfmark.store.PartitionCommit;
-import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
-import dev.shelfmark.store.admin.ListedPartition;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
@@ -23,16 +21,6 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 public final class DeletionMarks {
     private DeletionMarks() {}
-
-    /** Whether a partition had the deletion mark when it was listed. */
-    public static boolean isOn(ListedPartition partition) {
-        return partition.deletion() == PartitionDeletion.ALL_SEGMENTS_IN_DELETION;
-    }
-
-    /** Same as {@link DeletionMark#applyTo}, for a partition that a listing has returned. */
-    public static SegmentRecord applyTo(SegmentRecord segment, ListedPartition partition) {
-        return isOn(partition) ? DeletionMark.covered(segment, partition.version()) : segment;
-    }
 
     /**
      * Lifts a partition's mark, if it has one. This can be interrupted and repeated at any point.

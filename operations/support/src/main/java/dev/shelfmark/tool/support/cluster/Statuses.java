@@ -15,7 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +39,7 @@ public final class Statuses {
     public static boolean allPassGaps(ClusterStatus status, Brokers brokers) {
         return status.whyHeartbeatsAreUnknown().isEmpty()
                 && brokersWithout(
-                                brokers.registeredBrokers(),
+                                brokers.activeBrokers(),
                                 status.runningBrokers(),
                                 beat -> PassingPlugin.includes(beat.version()))
                         .isEmpty();
@@ -72,16 +72,12 @@ public final class Statuses {
                 .forEach(step -> messages.next(clusterId + ": " + step));
     }
 
-    /**
-     * Returns those {@link Brokers#registeredBrokers} that are active, but have no heartbeat that matches the
-     * predicate.
-     */
+    /** Returns those of the brokers that have no heartbeat that matches the predicate. */
     public static Set<Integer> brokersWithout(
-            Map<Integer, Boolean> brokers, List<BrokerHeartbeat> heartbeats, Predicate<BrokerHeartbeat> such) {
-        Map<Integer, Boolean> left = new TreeMap<>(brokers);
-        left.values().removeIf(active -> !active);
+            Set<Integer> brokers, List<BrokerHeartbeat> heartbeats, Predicate<BrokerHeartbeat> such) {
+        Set<Integer> left = new TreeSet<>(brokers);
         heartbeats.stream().filter(such).forEach(beat -> left.remove(beat.brokerId()));
-        return left.keySet();
+        return left;
     }
 
     /** Fails unless a broker's last heartbeat is at least this old. */

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.support.kafka;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -11,6 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -161,6 +163,12 @@ public interface Brokers extends Leaders, AutoCloseable {
      * unregistered, provided that the cluster's Kafka version can list them.
      */
     Map<Integer, Boolean> registeredBrokers();
+
+    /** Returns the ids of those {@link #registeredBrokers} that are active. */
+    default Set<Integer> activeBrokers() {
+        return new TreeSet<>(
+                Maps.filterValues(registeredBrokers(), active -> active).keySet());
+    }
 
     /**
      * Returns the brokers' current settings. Settings that Kafka does not know, such as a plugin's, have a null value.

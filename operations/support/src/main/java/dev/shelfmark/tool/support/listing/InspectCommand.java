@@ -1,7 +1,6 @@
 package dev.shelfmark.tool.support.listing;
 
 import dev.shelfmark.audit.Catalogue;
-import dev.shelfmark.audit.status.ClusterStatus;
 import dev.shelfmark.audit.status.Problem;
 import dev.shelfmark.store.ZeroPadded;
 import dev.shelfmark.store.admin.CatalogueListing;
@@ -66,8 +65,7 @@ public abstract class InspectCommand extends ToolCommand {
     }
 
     private void warnOfMissingRows(String clusterId, CatalogueListing listing) {
-        List<Problem> problems = ClusterStatus.read(
-                        target().administration(), clusterId, context().now())
+        List<Problem> problems = target().status(clusterId)
                 .whyRowsMayBeMissing(listing, (key, topic) -> topic.isEmpty() || filter().selects(key, topic));
         Statuses.print(
                 clusterId,

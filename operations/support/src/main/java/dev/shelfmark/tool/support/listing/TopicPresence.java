@@ -75,13 +75,10 @@ public final class TopicPresence {
 
     /** Returns what the brokers have said of a partition's topic; empty if its cluster was not asked. */
     public Optional<Presence> of(Partition partition) {
-        return statusOf(partition).map(TopicStatus::presence);
-    }
-
-    private Optional<TopicStatus> statusOf(Partition partition) {
         if (!partition.cluster().equals(clusterId)) {
             return Optional.empty();
         }
-        return Optional.ofNullable(statuses.get(Uuid.fromString(partition.topicId())));
+        return Optional.ofNullable(statuses.get(Uuid.fromString(partition.topicId())))
+                .map(TopicStatus::presence);
     }
 }
