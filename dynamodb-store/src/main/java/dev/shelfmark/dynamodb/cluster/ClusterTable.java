@@ -46,13 +46,7 @@ import java.util.Optional;
  * safeguardsOff         "JOURNAL: the disk is full", one line per safeguard
  * </pre>
  */
-public final class ClusterTable {
-
-    private final DynamoDbTable table;
-
-    public ClusterTable(DynamoDbTable table) {
-        this.table = table;
-    }
+public record ClusterTable(DynamoDbTable table) {
 
     /** Reads a cluster's record; empty if the cluster is not registered. */
     public Optional<ClusterRecord> get(String clusterId) {

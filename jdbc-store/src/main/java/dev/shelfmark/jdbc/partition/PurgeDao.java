@@ -3,8 +3,12 @@ package dev.shelfmark.jdbc.partition;
 import dev.shelfmark.jdbc.connection.Database;
 import dev.shelfmark.jdbc.connection.Request;
 
-/** Deletes expired rows. Brokers that purge at the same time share the work. */
-public final class PurgeDao {
+/**
+ * Deletes expired rows. Brokers that purge at the same time share the work.
+ *
+ * @param retentionMillis how long the rows of deleted segments are kept
+ */
+public record PurgeDao(Database database, long retentionMillis) {
 
     /**
      * Deletes the rows of deleted segments once they have been kept for the configured time. Rows that another broker
@@ -51,15 +55,6 @@ public final class PurgeDao {
             using unnest(array(select partition_id from due), array(select version from due)) as d (partition_id, version)
             where {table}.partition_id = d.partition_id and {table}.version = d.version
             """.replace("{table}", table);
-    }
-
-    private final Database database;
-    private final long retentionMillis;
-
-    /** @param retentionMillis how long the rows of deleted segments are kept */
-    public PurgeDao(Database database, long retentionMillis) {
-        this.database = database;
-        this.retentionMillis = retentionMillis;
     }
 
     /** Purges up to {@code limit} expired rows of deleted segments, and returns how many were purged. */

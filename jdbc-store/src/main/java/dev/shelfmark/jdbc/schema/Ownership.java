@@ -17,7 +17,7 @@ import java.util.List;
  * role, such as an administrator or a temporary login from Vault. The owner would then be locked out, and
  * {@code drop owned by} for that login would drop the catalogue.
  */
-final class Ownership {
+record Ownership(SchemaName schema) {
 
     private static final String NEEDS_SCHEMAS = """
             select to_regnamespace(:schemaName) is null and coalesce(pg_has_role(to_regrole(:owner), 'member'), false)""";
@@ -68,12 +68,6 @@ final class Ownership {
      * @param movable whether this login may transfer the object to the owner
      */
     private record Stray(String name, String holder, String owner, boolean movable) {}
-
-    private final SchemaName schema;
-
-    Ownership(SchemaName schema) {
-        this.schema = schema;
-    }
 
     /**
      * If the catalogue's schema is missing and this login is a member of the usual owner role, creates the schema

@@ -30,24 +30,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Assesses a cluster by importing its metadata topic into an in-memory store, and examining that copy. */
-final class Assessor {
+record Assessor(Brokers kafka, MetadataTopicCopy copy, ToolContext context, ProgressDisplay progress) {
 
     private static final int LARGEST_TOPICS = 5;
 
-    private final Brokers kafka;
-    private final ToolContext context;
-    private final ProgressDisplay progress;
-    private final MetadataTopicCopy copy;
-
     /** An assessment, and the findings for its HTML report. */
     record Result(Assessment assessment, Report report) {}
-
-    Assessor(Brokers kafka, MetadataTopicCopy copy, ToolContext context, ProgressDisplay progress) {
-        this.kafka = kafka;
-        this.context = context;
-        this.progress = progress;
-        this.copy = copy;
-    }
 
     /**
      * Assesses the cluster.

@@ -21,7 +21,7 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the topics in which second copies would make Kafka's retention delete too early once the plugin is gone. */
-final class EarlyExpiry {
+record EarlyExpiry(Migration run, CountedSegments counted) {
 
     /**
      * What the fullest partition of a topic needs.
@@ -34,14 +34,6 @@ final class EarlyExpiry {
             Excess larger = limit >= other.limit ? this : other;
             return new Excess(larger.partition, larger.countedTwice, larger.limit, isDue || other.isDue);
         }
-    }
-
-    private final Migration run;
-    private final CountedSegments counted;
-
-    EarlyExpiry(Migration run, CountedSegments counted) {
-        this.run = run;
-        this.counted = counted;
     }
 
     /**

@@ -24,29 +24,13 @@ import org.apache.kafka.common.TopicIdPartition;
  * <p>Whether a partition has lost commits or is being repaired can be decided only after it has been read, so the
  * catalogue checks that with {@link Failover#guard} before every answer. Thread-safe.
  */
-public final class CallGate {
-
-    private final String clusterId;
-    private final ClusterLease lease;
-    private final CheckedServer checkedServer;
-    private final DatabaseCheck databaseCheck;
-    private final ClusterWatch watch;
-    private final Failover failover;
-
-    public CallGate(
-            String clusterId,
-            ClusterLease lease,
-            CheckedServer checkedServer,
-            DatabaseCheck databaseCheck,
-            ClusterWatch watch,
-            Failover failover) {
-        this.clusterId = clusterId;
-        this.lease = lease;
-        this.checkedServer = checkedServer;
-        this.databaseCheck = databaseCheck;
-        this.watch = watch;
-        this.failover = failover;
-    }
+public record CallGate(
+        String clusterId,
+        ClusterLease lease,
+        CheckedServer checkedServer,
+        DatabaseCheck databaseCheck,
+        ClusterWatch watch,
+        Failover failover) {
 
     /** Returns why a read must fail now; empty if it may go ahead. */
     public Optional<String> readRefusal(long nowNanos) {

@@ -14,17 +14,7 @@ import java.util.Optional;
  * The operations on Kafka's metadata topic that {@code migrate} and {@code rollback} need. Nothing is cached, so each
  * call asks the brokers.
  */
-public final class TopicAccess {
-
-    private final Brokers kafka;
-    private final StateChanges state;
-    private final Cancellation cancellation;
-
-    TopicAccess(Brokers kafka, StateChanges state, Cancellation cancellation) {
-        this.kafka = kafka;
-        this.state = state;
-        this.cancellation = cancellation;
-    }
+public record TopicAccess(Brokers kafka, StateChanges state, Cancellation cancellation) {
 
     /** Describes the metadata topic. Fails if it is missing or compacted. */
     public MetadataTopic describe() {

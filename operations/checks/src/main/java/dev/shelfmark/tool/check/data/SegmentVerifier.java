@@ -14,7 +14,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
 /** Reads a whole segment, and compares its records with its row and its indexes. */
-final class SegmentVerifier {
+record SegmentVerifier(RemoteStorage storage, RemoteLogSegmentMetadata segment) {
 
     /**
      * The indexes that have no checksum. We can detect damage to them only by comparing them with the records and the
@@ -25,14 +25,6 @@ final class SegmentVerifier {
             List<SegmentIndexes.TimeEntry> times,
             List<AbortedTxn> aborts,
             NavigableMap<Long, Integer> epochs) {}
-
-    private final RemoteStorage storage;
-    private final RemoteLogSegmentMetadata segment;
-
-    SegmentVerifier(RemoteStorage storage, RemoteLogSegmentMetadata segment) {
-        this.storage = storage;
-        this.segment = segment;
-    }
 
     /**
      * Throws if the segment has a fault. If both the records and an index are damaged, we report the damage to the

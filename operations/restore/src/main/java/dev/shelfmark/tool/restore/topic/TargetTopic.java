@@ -28,8 +28,10 @@ import org.apache.kafka.common.utils.Utils;
  * The topic into which the records are copied. Each partition always holds a prefix of its source's records, without
  * holes or duplicates. The topic itself therefore shows where an interrupted copy should continue, and we need no other
  * state.
+ *
+ * @param checkpoint is called often. It may show progress, or throw to stop the work
  */
-final class TargetTopic {
+record TargetTopic(KafkaClients kafka, String name, RemoteStorage storage, Runnable checkpoint) {
 
     private static final Duration POLL = Duration.ofMillis(500);
     private static final Duration IDLE_LIMIT = Duration.ofMinutes(1);
@@ -48,23 +50,6 @@ final class TargetTopic {
      * @param nextSourceOffset the offset in the source that follows the last copied record
      */
     record Position(long records, long nextSourceOffset) {}
-
-    private final KafkaClients kafka;
-    private final String name;
-    private final RemoteStorage storage;
-    private final Runnable checkpoint;
-
-    /**
-     * Prepares to use a topic.
-     *
-     * @param checkpoint is called often. It may show progress, or throw to stop the work
-     */
-    TargetTopic(KafkaClients kafka, String name, RemoteStorage storage, Runnable checkpoint) {
-        this.kafka = kafka;
-        this.name = name;
-        this.storage = storage;
-        this.checkpoint = checkpoint;
-    }
 
     /**
      * Checks the topic's settings and contents, and returns how much of each log has been copied, by partition number.

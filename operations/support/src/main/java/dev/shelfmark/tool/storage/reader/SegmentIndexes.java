@@ -29,7 +29,7 @@ import org.apache.kafka.storage.internals.log.ProducerStateEntry;
 import org.apache.kafka.storage.internals.log.ProducerStateManager;
 
 /** Reads the indexes of one segment. Each method fetches its index, and fails if that is malformed. */
-public final class SegmentIndexes {
+public record SegmentIndexes(RemoteStorage storage, RemoteLogSegmentMetadata segment) {
 
     private static final int OFFSET_ENTRY_BYTES = 8;
     private static final int TIME_ENTRY_BYTES = 12;
@@ -46,14 +46,6 @@ public final class SegmentIndexes {
 
     private interface Parser<T> {
         T parse(byte[] index) throws IOException;
-    }
-
-    private final RemoteStorage storage;
-    private final RemoteLogSegmentMetadata segment;
-
-    public SegmentIndexes(RemoteStorage storage, RemoteLogSegmentMetadata segment) {
-        this.storage = storage;
-        this.segment = segment;
     }
 
     /** Reads the offset index. */
