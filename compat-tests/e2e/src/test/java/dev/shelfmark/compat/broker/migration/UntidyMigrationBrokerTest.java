@@ -208,10 +208,8 @@ final class UntidyMigrationBrokerTest {
             shelfmark(clean + " --include OUTSIDE_LOG").exits(0);
             shelfmark(clean + " --yes").exits(0);
             assertThat(topic.remoteSegments(0)).hasSizeLessThan(objects - 10);
-            // The old leader stays down, so its replica cannot be examined.
-            assertThat(shelfmark(check).exits(1).output())
-                    .contains("did not examine elected-0 on broker 1")
-                    .doesNotContain("OUTSIDE_LOG");
+            // The old leader stays down, but the selected kind does not depend on its replica.
+            shelfmark(check).exits(0);
             assertThat(ledger.verify().records()).isEqualTo(4 * RECORDS);
         }
 
