@@ -68,8 +68,9 @@ class AssessBucketTest extends TieredCluster {
         for (int i = 0; i < 9; i++) {
             reportBegin(upload(at(Shell.NOW.minusSeconds(600 - i), segment(100, 199)), "log", "indexes"));
         }
+        reportToKafka(upload(segment(100, 199)));
         long bytes = 9L * (4711 + AivenObjects.INDEX_BYTES);
-        String assess = "assess --stalled-after 1h" + BROKERS + " --prefix prod --bucket " + bucket;
+        String assess = "assess" + BROKERS + " --prefix prod --bucket " + bucket;
 
         JsonNode old = Json.MAPPER.readTree(
                 shell.run(assess + " --age 1m --output json").out());
