@@ -10,21 +10,21 @@ import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.FileErrors;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /** The file of {@code --file}, and the files that {@code backup-settings} writes beside it. */
 final class BackupFiles {
-    private static final Duration KEPT_FOR = Duration.ofDays(31);
-
     private final ResultFile result;
     private final BackupRuns runs;
     private final Messages messages;
@@ -79,7 +79,7 @@ final class BackupFiles {
     /** Fails if the backups are those of another cluster, because this run would replace them and thin them out. */
     EarlierRuns read(String clusterId, long nowMs) {
         Path file = result.file();
-        SettingsBackup saved = file.toFile().length() == 0 ? SettingsBackup.NONE : BackupRuns.read(file);
+        SettingsBackup saved = file.toFile().length() == 0 ? SettingsBackup.NONE : BackupRuns.tryToRead(file, messages);
         requireCluster(file, saved, clusterId);
         Supplier<Stream<SettingsBackup>> all = () -> runs.all()
                 .map(path -> BackupRuns.tryToRead(path, messages))
@@ -107,23 +107,52 @@ final class BackupFiles {
     /** Saves a run, and returns its file. Nothing is replaced or deleted before all that must stay has been copied. */
     Path save(SettingsBackup backup, EarlierRuns earlier, boolean isWhole, boolean hasAllGroups) {
         long nowMs = backup.takenAtMs();
-        boolean isFirst = earlier.saved.equals(SettingsBackup.NONE);
-        if (!isFirst && runs.find(earlier.saved.takenAtMs()).isEmpty()) {
-            copy(result.file(), runs.permanentNameOf(earlier.saved.takenAtMs()));
+        SettingsBackup saved = earlier.saved;
+        boolean isFirst = saved.equals(SettingsBackup.NONE);
+        if (!isFirst && runs.find(saved.takenAtMs()).isEmpty()) {
+            copy(result.file(), runs.permanentNameOf(saved.takenAtMs()));
+        }
+        // Earlier releases replaced their failed run each time, so it may no longer show the loss that made it fail.
+        if (!isFirst && runsAtTheStart.isEmpty() && earlier.latest.takenAtMs() > saved.takenAtMs()) {
+            keep(saved, List.of("had an outage or a loss before Shelfmark was upgraded"), nowMs);
         }
         earlier.predecessors().forEach(before -> keep(before, Shrinkage.of(backup, before, hasAllGroups), nowMs));
-        JsonFile.write(new ResultFile("--file", runs.nameOf(nowMs)), backup);
-        if (isWhole || isFirst) {
-            JsonFile.write(result, backup);
-        }
+        Path run = runs.nameOf(nowMs);
+        JsonFile.write(new ResultFile("--file", run), backup);
         // The run in --file stays even during a long outage, because a restore may have to name it.
-        Path spared = runs.nameOf(isWhole ? nowMs : earlier.saved.takenAtMs());
-        for (Run run : Thinning.surplus(runs.dated(), nowMs)) {
-            if (!run.path().equals(spared) && !run.path().toFile().delete()) {
-                messages.warning("cannot delete the old backup " + run.path());
-            }
+        thinOut(backup, runs.nameOf(saved.takenAtMs()));
+        if (isFirst && result.file().toFile().length() > 0) {
+            setAside(backup.clusterId(), run);
         }
-        return isWhole || isFirst ? result.file() : runs.nameOf(nowMs);
+        return isWhole || isFirst ? copy(run, result.file()) : run;
+    }
+
+    private void thinOut(SettingsBackup backup, Path spared) {
+        long nowMs = backup.takenAtMs();
+        ToIntFunction<Run> shorterLogs =
+                run -> Shrinkage.shorterLogs(backup, BackupRuns.tryToRead(run.path(), messages))
+                        .size();
+        Stream.concat(
+                        Thinning.surplus(runs.dated(), nowMs, shorterLogs).stream()
+                                .map(Run::path),
+                        result.leftovers(nowMs))
+                .filter(path -> !path.equals(spared) && !path.toFile().delete())
+                .forEach(path -> messages.warning("cannot delete the old backup " + path));
+    }
+
+    /** Copies an unreadable file, or fails unless it begins like our backups, because it may be named by mistake. */
+    private void setAside(String clusterId, Path run) {
+        String ours = "{\"version\":0,\"clusterId\":\"" + clusterId + "\",\"bootstrapServers\":";
+        try (InputStream in = Files.newInputStream(result.file())) {
+            String start = new String(in.readNBytes(ours.length()), StandardCharsets.UTF_8);
+            if (!ours.startsWith(start.replaceFirst("\\d", "0"))) {
+                throw CommandException.refused("the backup was saved in " + run + ", but not in " + result.file()
+                        + ", which may be something else. Correct --file, or if it is a damaged backup, move it away");
+            }
+        } catch (IOException e) {
+            throw CommandException.usage("--file: cannot read " + result.file() + ": " + FileErrors.reason(e), e);
+        }
+        messages.line("kept the damaged backup in " + copy(result.file(), Path.of(run + ".damaged")));
     }
 
     private void keep(SettingsBackup before, List<String> less, long nowMs) {
@@ -137,7 +166,7 @@ final class BackupFiles {
                 .findFirst()
                 .orElseGet(() -> copy(
                         runs.find(timeMs).orElse(runs.beside("incomplete")),
-                        runs.keptNameOf(timeMs, nowMs + KEPT_FOR.toMillis())));
+                        runs.keptNameOf(timeMs, nowMs + BackupRuns.KEPT_FOR_MS)));
         messages.warning("compared with " + before.describe() + ", the cluster has " + String.join(", ", less)
                 + ". If you did not expect that, you may need " + kept + " for a restore (docs/guides/restore.md)");
     }

@@ -261,11 +261,8 @@ final class GroupBackup {
             shortfalls.add("the backup lacks the groups " + Formats.some(unanswered)
                     + ", because their coordinator does not answer");
         }
-        // An unlisted group may have been deleted together with its ACLs, so it fails only the first run that misses
-        // it.
-        hidden.removeIf(id -> !listed.contains(id)
-                && !earlier.latest.groups().containsKey(id)
-                && !earlier.latest.shareGroups().containsKey(id));
+        // An unlisted group may have been deleted together with its ACLs.
+        hidden.retainAll(listed);
         if (!hidden.isEmpty()) {
             shortfalls.add("this login may not describe the groups " + Formats.some(hidden) + ". " + Acls.ADVICE);
         }

@@ -3,10 +3,8 @@ package dev.shelfmark.tool.backup;
 import com.google.common.collect.Iterables;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.tool.restore.files.SettingsBackup;
-import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.failure.CommandException;
-import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.KafkaClients;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
@@ -28,8 +26,6 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
-import org.apache.kafka.common.errors.TopicAuthorizationException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** Reads the topics for a backup, with their settings, their offsets and the records of {@code --save-records}. */
 record TopicBackup(KafkaClients kafka, Brokers cluster, EarlierRuns earlier, Shortfalls shortfalls, Messages messages) {
@@ -70,7 +66,6 @@ record TopicBackup(KafkaClients kafka, Brokers cluster, EarlierRuns earlier, Sho
             TopicDescription topic = described.get(name);
             return topic != null && hasSettings(settings.apply(name)) && logs.isComplete(topic);
         });
-        reportHidden(names);
         withRecords.stream().filter(name -> !names.contains(name)).forEach(this::reportMissing);
         logs.reportUnanswered(names, shortfalls, messages);
         Deadline transactions = Deadline.in(wait);
@@ -131,7 +126,7 @@ record TopicBackup(KafkaClients kafka, Brokers cluster, EarlierRuns earlier, Sho
     /** A deleted topic must not fail the runs for ever, unlike a typo. Its omission tells the later runs which it is. */
     private void reportMissing(String name) {
         String lack = "the backup lacks the records of " + name + ", because the brokers ";
-        String gone = lack + "no longer show that topic";
+        String gone = lack + SettingsBackup.TOPIC_IS_GONE;
         if (earlier.all
                         .get()
                         .anyMatch(run ->
@@ -145,31 +140,6 @@ record TopicBackup(KafkaClients kafka, Brokers cluster, EarlierRuns earlier, Sho
 
     private static Stream<String> namesIn(SettingsBackup backup) {
         return backup.topics().stream().map(SettingsBackup.Topic::name);
-    }
-
-    /**
-     * Tells hidden topics from deleted ones, because Kafka's list omits both, and so do the groups' offsets. A topic may
-     * have been deleted together with its ACLs, so it fails only the first run that misses it.
-     */
-    private void reportHidden(Set<String> shown) {
-        List<String> gone =
-                namesIn(earlier.latest).filter(name -> !shown.contains(name)).toList();
-        Set<String> hidden = new TreeSet<>();
-        for (List<String> batch : Iterables.partition(gone, KafkaClients.PER_REQUEST)) {
-            kafka.admin().describeTopics(batch).topicNameValues().forEach((name, answer) -> {
-                try {
-                    kafka.getUnless(UnknownTopicOrPartitionException.class, "describe the topic " + name, answer);
-                } catch (CommandException e) {
-                    if (!(e.getCause() instanceof TopicAuthorizationException)) {
-                        throw e;
-                    }
-                    hidden.add(name);
-                }
-            });
-        }
-        if (!hidden.isEmpty()) {
-            shortfalls.add("this login may no longer describe the topics " + Formats.some(hidden) + ". " + Acls.ADVICE);
-        }
     }
 
     private List<SettingsBackup.SavedRecord> records(

@@ -17,23 +17,32 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -134,17 +143,6 @@ final class BackupSettingsCommandTest {
         backUp().exits(0);
 
         assertThat(read(file).topics()).extracting(SettingsBackup.Topic::name).containsExactly("orders");
-    }
-
-    @Test
-    void aTopicThatIsHiddenDuringTheRunIsNotTakenForDeleted() {
-        saveASecondTopic();
-        shell.brokers.leaderless.add("scratch");
-        whenSettingsAreRead(() -> broker.hidden.add("scratch"));
-
-        assertThat(backUp().exits(1).warnings()).first().asString().contains("describe the topics scratch");
-
-        assertThat(read(file).topics()).hasSize(2);
     }
 
     /** A broker with outdated metadata may have answered the second listing. */
@@ -278,18 +276,14 @@ final class BackupSettingsCommandTest {
         assertThat(read(file).omissions()).singleElement().asString().contains("describe the groups billing.");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void anOutageOrAnAclThatHidesAllGroupsEndsByItself(boolean isOutage) throws IOException {
+    @Test
+    void anOutageThatHidesAllGroupsEndsByItself() throws IOException {
         broker.groups.putAll(Map.of("billing", 160L, "shipping", 170L));
         backUp().exits(0);
-        if (isOutage) {
-            broker.leaders.put(GROUPS, List.of(NO_LEADER, NO_LEADER));
-        }
-        Set<String> absent = isOutage ? broker.unlisted : broker.hidden;
-        absent.addAll(broker.groups.keySet());
+        broker.leaders.put(GROUPS, List.of(NO_LEADER, NO_LEADER));
+        broker.unlisted.addAll(broker.groups.keySet());
         isKeptOut();
-        absent.clear();
+        broker.unlisted.clear();
         broker.leaders.put(GROUPS, List.of(1, 1));
 
         backUp().exits(0);
@@ -408,20 +402,14 @@ final class BackupSettingsCommandTest {
     }
 
     @Test
-    void hiddenTopicsAndGroupsAreNotTakenForDeletedOnes() throws IOException {
+    void topicsAndGroupsThatAreDeletedTogetherWithTheirAclsFailNoRun() {
         broker.leaders.put("payments", List.of(1));
-        broker.leaders.put("retired", List.of(1));
-        broker.groups.put("billing", 160L);
-        broker.groups.put("shipping", 170L);
-        backUp().exits(0);
-        broker.leaders.remove("retired");
+        broker.groups.putAll(Map.of("billing", 160L, "shipping", 170L));
         backUp().exits(0);
 
         broker.hidden.addAll(List.of("payments", "billing"));
 
-        assertThat(isKeptOut()).contains("describe the topics payments.", "describe the groups billing.");
-        // They may have been deleted together with their ACLs.
-        backUp().exits(0);
+        assertThat(backUp().exits(0).err()).contains("1 instead of 2 topics, 1 instead of 2 groups");
         assertThat(read(file).groups()).containsOnlyKeys("shipping");
     }
 
@@ -517,7 +505,48 @@ final class BackupSettingsCommandTest {
         assertThat(keptCopies()).map(path -> read(path).groups().size()).containsExactly(3);
         shell.now = shell.now.plus(Duration.ofDays(1));
         backUp().exits(0);
+        backUp().exits(0);
         assertThat(keptCopies()).isEmpty();
+    }
+
+    @Test
+    void oneRunWithAClockThatIsAheadDeletesNoKeptCopy() {
+        backUp().exits(0);
+        shell.brokers.logRanges.put(ORDERS, new LogRange(0, 0, 0));
+        backUp().exits(0);
+
+        for (int days : List.of(40, -40)) {
+            shell.now = shell.now.plus(Duration.ofDays(days));
+            backUp().exits(0);
+
+            assertThat(keptCopies()).map(path -> logIn(path).end()).containsExactly(200L);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void brokersThatReturnEmptyOneByOneDisplaceNoRunFromBeforeTheLoss(boolean isOutage) {
+        int logs = 5;
+        broker.leaders.put("orders", Collections.nCopies(logs, 1));
+        IntStream.range(0, logs).forEach(number -> shell.logEnd("orders", number, 200));
+        backUp().exits(0);
+        List<Long> good = new ArrayList<>(List.of(shell.now.toEpochMilli()));
+        if (isOutage) {
+            loseGroups();
+            backUp().exits(1);
+            good.add(shell.now.toEpochMilli());
+        }
+
+        for (int number = 0; number < logs; number++) {
+            shell.logEnd("orders", number, 0);
+            if (number == logs - 1) {
+                broker.leaders.put(GROUPS, List.of(1, 1));
+            }
+            backUp();
+        }
+
+        assertThat(read(file).takenAtMs()).isEqualTo(shell.now.toEpochMilli());
+        assertThat(keptCopies()).hasSize(3).map(path -> read(path).takenAtMs()).containsAll(good);
     }
 
     @Test
@@ -639,6 +668,82 @@ final class BackupSettingsCommandTest {
         broker.leaders.put(GROUPS, List.of(1, 1));
 
         assertThat(backUp().exits(0).warnings()).singleElement().asString().contains(damaged + " is damaged");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {5, 150})
+    void aFileThatIsCutOffIsSetAsideAndReplaced(int length) throws IOException {
+        backUp().exits(0);
+        String damaged = Files.readString(file).substring(0, length);
+        Files.writeString(file, damaged);
+        shell.brokers.logRanges.put(ORDERS, new LogRange(0, 0, 0));
+
+        assertThat(backUp().exits(0).err()).contains(file + " is damaged", "orders-0 ends at 0");
+
+        assertThat(file).hasSameBinaryContentAs(latestRun());
+        assertThat(Path.of(latestRun() + ".damaged")).hasContent(damaged);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"node.id=1", "{\"version\":3,\"clusterId\":\"another\",\"bootstrapServers\":"})
+    void aFileThatMayBeSomethingElseStaysAndTheRunsAreSavedBesideIt(String other) throws IOException {
+        Files.writeString(file, other);
+
+        for (int run = 0; run < 2; run++) {
+            assertThat(backUp().exits(1).err()).contains("saved in " + latestRun(), "move it away");
+            assertThat(read(latestRun()).omissions()).isEmpty();
+            assertThat(file).hasContent(other);
+        }
+
+        Files.move(file, file.resolveSibling("away"));
+        backUp().exits(0);
+    }
+
+    @Test
+    void whatAKilledRunHasLeftGoesButNotWhatAnotherCommandIsWriting() throws IOException {
+        FileTime old = FileTime.from(shell.now.minus(Duration.ofDays(2)));
+        Path left = Files.setLastModifiedTime(Files.createFile(file.resolveSibling(".shelfmark-1.tmp")), old);
+        Path unrelated = Files.setLastModifiedTime(Files.createFile(file.resolveSibling("notes.tmp")), old);
+        Path inUse = Files.setLastModifiedTime(
+                Files.createFile(file.resolveSibling(".shelfmark-2.tmp")), FileTime.from(shell.now));
+
+        backUp().exits(0);
+
+        assertThat(List.of(left, unrelated, inUse)).filteredOn(Files::exists).containsExactly(unrelated, inUse);
+    }
+
+    @Tag("integration")
+    @Test
+    void recordsThatWouldOverfillTheFileCostNothingElse() throws IOException {
+        broker.cleanupPolicy = "compact";
+        MemoryRecords large = MemoryRecords.withRecords(
+                BrokerStandIn.END - 1, Compression.gzip().build(), new SimpleRecord(new byte[1], new byte[16_777_000]));
+        broker.answerWith(ApiKeys.FETCH, request -> {
+            var all = ((FetchRequestData) request.data()).topics();
+            if (all.isEmpty()) {
+                return new FetchResponseData();
+            }
+            var asked = all.get(0);
+            var partition = new FetchResponseData.PartitionData()
+                    .setHighWatermark(BrokerStandIn.END)
+                    .setRecords(
+                            asked.partitions().get(0).fetchOffset() < BrokerStandIn.END ? large : MemoryRecords.EMPTY);
+            return new FetchResponseData()
+                    .setResponses(List.of(new FetchResponseData.FetchableTopicResponse()
+                            .setTopicId(asked.topicId())
+                            .setPartitions(List.of(partition))));
+        });
+        List<String> topics = IntStream.rangeClosed(11, 22)
+                .mapToObj(number -> "state" + number)
+                .toList();
+        topics.forEach(topic -> broker.leaders.put(topic, List.of(1)));
+        topics.forEach(topic -> shell.logEnd(topic, 0, BrokerStandIn.END));
+
+        Result result = backUp("--save-records=" + String.join(",", topics)).exits(1);
+
+        assertThat(result.warnings())
+                .containsExactly("warning: the backup lacks the records of state22, because the file is full");
+        assertThat(Files.size(file)).isBetween(234L << 20, 256L << 20);
     }
 
     @Test

@@ -19,7 +19,7 @@ final class ThinningTest {
 
     private void runAt(long timeMs) {
         runs.add(0, new Run(Path.of("run"), timeMs, null));
-        runs.removeAll(Thinning.surplus(runs, timeMs));
+        runs.removeAll(Thinning.surplus(runs, timeMs, run -> 0));
     }
 
     @ParameterizedTest
@@ -45,15 +45,18 @@ final class ThinningTest {
         runAt(4_000 * DAY_MS);
 
         assertThat(runs).hasSizeGreaterThanOrEqualTo(before - 1);
-        assertThat(Thinning.surplus(runs, 40 * DAY_MS)).isEmpty();
+        assertThat(Thinning.surplus(runs, 40 * DAY_MS, run -> 0)).isEmpty();
     }
 
     @Test
-    void theThreeNewestKeptCopiesStay() {
+    void theNewestCopyStaysAndThenThoseWithTheMostLogsThatAreShorterNow() {
         for (long time = 4; time > 0; time--) {
             runs.add(new Run(Path.of("copy"), time, "1970-02-01"));
         }
 
-        assertThat(Thinning.surplus(runs, 5)).map(Run::takenAtMs).containsExactly(1L);
+        assertThat(Thinning.surplus(runs, 5, run -> 0)).map(Run::takenAtMs).containsExactly(1L);
+        assertThat(Thinning.surplus(runs, 5, run -> 4 - (int) run.takenAtMs()))
+                .map(Run::takenAtMs)
+                .containsExactly(3L);
     }
 }

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.restore.cluster;
 
+import com.google.common.collect.Maps;
 import dev.shelfmark.tool.restore.files.BackupRuns;
 import dev.shelfmark.tool.restore.files.SettingsBackup;
 import dev.shelfmark.tool.restore.files.Shrinkage;
@@ -22,18 +23,19 @@ record BackupChoice(BackupRuns runs, CommandSpec command, Messages messages) {
     static final String TRUST = "--trust-backup";
 
     void requireNoBetterThan(SettingsBackup named) {
-        // Emptied logs grow again, and groups commit again, so only the timer may have seen the difference.
-        List<Path> kept = runs.dated().stream()
-                .filter(run -> run.isKeptAt(named.takenAtMs()) && run.takenAtMs() != named.takenAtMs())
-                .map(BackupRuns.Run::path)
-                .toList();
+        Map<Path, BackupRuns.Run> dated = Maps.uniqueIndex(runs.dated(), BackupRuns.Run::path);
         Map<Long, String> candidates = new TreeMap<>();
         for (Path path : runs.all().toList()) {
             SettingsBackup other = BackupRuns.tryToRead(path, messages);
             List<String> less = Shrinkage.of(named, other, true);
-            if (other.clusterId().equals(named.clusterId()) && (!less.isEmpty() || kept.contains(path))) {
+            BackupRuns.Run run = dated.get(path);
+            // Emptied logs grow again, and groups commit again, so only the timer may have seen the difference.
+            boolean isKept = run != null && run.keptUntil() != null && run.takenAtMs() != named.takenAtMs();
+            // The timer never deletes the files of earlier releases.
+            boolean isOutdated = run == null && named.takenAtMs() - other.takenAtMs() > BackupRuns.KEPT_FOR_MS;
+            if (other.clusterId().equals(named.clusterId()) && !isOutdated && (isKept || !less.isEmpty())) {
                 String why = less.isEmpty()
-                        ? "A later run had markedly less"
+                        ? "The cluster may have lost something after it"
                         : "Compared with it, " + runs.file() + " has " + String.join(", ", less);
                 candidates.putIfAbsent(
                         other.takenAtMs(), "Or use " + other.describe() + ". " + why + ":\n" + naming(path));
@@ -43,13 +45,13 @@ record BackupChoice(BackupRuns runs, CommandSpec command, Messages messages) {
             return;
         }
         List<String> steps = new ArrayList<>(candidates.values());
-        // It comes first, because the last line is the one that people paste.
         steps.add(
                 0,
                 "If you know that nothing had been lost by then, use " + runs.file() + ", " + named.describe() + ":\n"
                         + runs.find(named.takenAtMs()).map(this::naming).orElse(SameCommand.with(command, TRUST)));
-        throw CommandException.refused("nothing was changed, because another backup may be better than " + runs.file()
-                        + ". Choose the last one from before the loss (docs/guides/backup.md#choose-a-backup)")
+        // People paste the last line, and any of the candidates may date from after the loss.
+        steps.add("Choose the last backup from before the loss (docs/guides/backup.md#choose-a-backup).");
+        throw CommandException.refused("nothing was changed, because another backup may be better than " + runs.file())
                 .withSteps(steps);
     }
 

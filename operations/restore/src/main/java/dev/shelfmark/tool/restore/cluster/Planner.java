@@ -186,7 +186,8 @@ final class Planner {
     }
 
     private void stopAtIncompleteBackup() {
-        if (choices.acceptIncompleteBackup) {
+        if (choices.acceptIncompleteBackup
+                || backup.omissions().stream().allMatch(omission -> omission.endsWith(SettingsBackup.TOPIC_IS_GONE))) {
             backup.omissions().forEach(omission -> remarks.note("the backup is incomplete", omission));
         } else {
             remarks.stop(

@@ -3,7 +3,11 @@ package dev.shelfmark.tool.restore.files;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.failure.FileErrors;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -19,11 +23,23 @@ import org.jspecify.annotations.Nullable;
 
 /** Names, finds and reads the runs of {@code backup-settings}, which lie beside its {@code --file}. */
 public record BackupRuns(Path file) {
+    /** How long the run from before a possible loss is kept, and is offered to a restore. */
+    public static final long KEPT_FOR_MS = Duration.ofDays(31).toMillis();
+
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HHmmss.SSS'Z'", Locale.ROOT)
             .withResolverStyle(ResolverStyle.LENIENT)
             .withZone(ZoneOffset.UTC);
     private static final String DATED = "(\\d{4}-\\d\\d-\\d\\dT\\d{6}\\.\\d{3}Z)(?:\\.kept-until-([\\d-]{10}))?";
     private static final String OF_EARLIER_RELEASES = "incomplete|\\d{8}T\\d{6}\\.\\d{3}Z";
+
+    /** Follows a symbolic link, unless it leads to a pipe, because the runs lie beside its target. */
+    public BackupRuns {
+        try {
+            file = Files.isSymbolicLink(file) && Files.isRegularFile(file) ? file.toRealPath() : file;
+        } catch (IOException e) {
+            throw CommandException.usage("cannot read " + file + ": " + FileErrors.reason(e), e);
+        }
+    }
 
     /**
      * A file such as {@code settings.json.2026-05-03T101630.000Z}.

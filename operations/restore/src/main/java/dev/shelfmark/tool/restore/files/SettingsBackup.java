@@ -41,6 +41,9 @@ public record SettingsBackup(
     public static final SettingsBackup NONE = new SettingsBackup(
             JsonFile.VERSION, "", "", 0, List.of(), List.of(), List.of(), Map.of(), Map.of(), Map.of(), List.of());
 
+    /** Ends the omission for a deleted topic of {@code --save-records}, which no later backup could have either. */
+    public static final String TOPIC_IS_GONE = "no longer show that topic";
+
     public SettingsBackup withOmissions(List<String> reasons) {
         return new SettingsBackup(
                 version,

@@ -25,11 +25,29 @@ public final class Shrinkage {
      */
     public static List<String> of(SettingsBackup backup, SettingsBackup other, boolean withGroups) {
         List<String> found = new ArrayList<>();
-        List<String> shorter = new ArrayList<>();
-        Map<String, Topic> byId = backup.topicsById();
         Map<String, Integer> records = new HashMap<>();
         backup.topics()
                 .forEach(topic -> records.put(topic.name(), topic.records().size()));
+        for (Topic theirs : other.topics()) {
+            int saved = records.getOrDefault(theirs.name(), 0);
+            addIfHalved(found, saved, theirs.records().size(), "records of " + theirs.name());
+        }
+        List<String> shorter = shorterLogs(backup, other);
+        if (!shorter.isEmpty()) {
+            found.add("shorter logs (" + Formats.some(shorter) + ")");
+        }
+        compare(found, backup.topicsById().keySet(), other.topicsById().keySet(), "topics");
+        if (withGroups) {
+            compare(found, withOffsets(backup.groups()), withOffsets(other.groups()), "groups");
+            compare(found, withOffsets(backup.shareGroups()), withOffsets(other.shareGroups()), "share groups");
+        }
+        return found;
+    }
+
+    /** Returns a phrase for each log that ends earlier in {@code backup} than in the other one. */
+    public static List<String> shorterLogs(SettingsBackup backup, SettingsBackup other) {
+        List<String> shorter = new ArrayList<>();
+        Map<String, Topic> byId = backup.topicsById();
         for (Topic theirs : other.topics()) {
             Topic ours = byId.getOrDefault(theirs.id(), theirs);
             for (int number = 0; number < ours.partitions().size(); number++) {
@@ -38,18 +56,8 @@ public final class Shrinkage {
                             + ours.log(number).end());
                 }
             }
-            int saved = records.getOrDefault(theirs.name(), 0);
-            addIfHalved(found, saved, theirs.records().size(), "records of " + theirs.name());
         }
-        if (!shorter.isEmpty()) {
-            found.add("shorter logs (" + Formats.some(shorter) + ")");
-        }
-        compare(found, byId.keySet(), other.topicsById().keySet(), "topics");
-        if (withGroups) {
-            compare(found, withOffsets(backup.groups()), withOffsets(other.groups()), "groups");
-            compare(found, withOffsets(backup.shareGroups()), withOffsets(other.shareGroups()), "share groups");
-        }
-        return found;
+        return shorter;
     }
 
     /** Counts, because short-lived names come and go. But clients may also have created as many anew after a loss. */

@@ -21,9 +21,11 @@ import dev.shelfmark.tool.restore.files.BackupRuns;
 import dev.shelfmark.tool.restore.files.SettingsBackup;
 import dev.shelfmark.tool.support.kafka.BrokerStandIn;
 import dev.shelfmark.tool.support.kafka.LogRange;
+import dev.shelfmark.tool.support.kafka.OffsetKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -32,12 +34,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A timer saves a cluster through good and bad times, and then {@code restore cluster} is given its file. */
@@ -94,7 +98,7 @@ final class BackupChoiceTest {
     }
 
     /** Runs the timer, which must fail in an outage, and at no other time. Returns the run's time. */
-    private long backUp() {
+    private long backUp(String... more) {
         shell.now = shell.now.plusSeconds(60);
         broker.leaders.put(GROUPS, List.of(isInOutage ? NO_LEADER : 1));
         broker.unlisted.clear();
@@ -102,7 +106,10 @@ final class BackupChoiceTest {
             broker.unlisted.addAll(broker.groups.keySet());
         }
         shell.brokers.logRanges.put(new TopicPartition("orders", 0), new LogRange(start, 0, end));
-        shell.run("backup-settings --bootstrap-server " + broker.address(), "--file=" + file)
+        shell.run(Stream.concat(
+                                Stream.of("backup-settings --bootstrap-server " + broker.address(), "--file=" + file),
+                                Stream.of(more))
+                        .toArray(String[]::new))
                 .exits(isInOutage ? 1 : 0);
         return shell.now.toEpochMilli();
     }
@@ -209,6 +216,87 @@ final class BackupChoiceTest {
                         plan -> assertThat(plan).contains("groups: 1"));
     }
 
+    /** Each refused run replaced {@code .incomplete}, so that file may show the logs after they had grown again. */
+    @Test
+    void aLossThatAnEarlierReleaseRefusedIsRemembered() throws IOException {
+        BackupRuns runs = new BackupRuns(file);
+        Path good = runs.nameOf(backUp());
+        end = 900;
+        Files.move(runs.nameOf(backUp()), runs.beside("incomplete"));
+        Files.move(good, file, StandardCopyOption.REPLACE_EXISTING);
+
+        backUp();
+
+        assertThat(followTheLast(restore(file)).exits(0).err()).contains("backup of 2026-05-03 10:16:30");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"30, 1", "32, 0"})
+    void aFileOfAnEarlierReleaseIsACandidateForAMonth(int days, int exit) throws IOException {
+        BackupRuns runs = new BackupRuns(file);
+        long oldMs = backUp();
+        Files.move(runs.nameOf(oldMs), runs.permanentNameOf(oldMs));
+        Files.delete(file);
+        broker.groups.keySet().retainAll(Set.of("billing"));
+        backUp();
+        for (BackupRuns.Run run : runs.dated()) {
+            Files.delete(run.path());
+        }
+        shell.now = shell.now.plus(Duration.ofDays(days));
+
+        backUp();
+
+        assertThat(restore(file).exits(exit).err()).contains(exit == 0 ? "groups: 1" : "Or use");
+    }
+
+    @Test
+    void aLinkLeadsToTheRunsBesideItsTarget(@TempDir Path elsewhere) throws IOException {
+        backUp();
+        broker.groups.clear();
+        backUp();
+
+        Result stop = restore(Files.createSymbolicLink(elsewhere.resolve("current.json"), file));
+
+        assertThat(followTheLast(stop).exits(0).err()).contains("groups: 3");
+    }
+
+    @Test
+    void theLastLineIsNoCommandBecauseAnyCandidateMayBeFromAfterTheLoss() {
+        backUp();
+        broker.groups.clear();
+        broker.groups.putAll(Map.of("first", 0L, "second", 0L));
+        backUp();
+        broker.groups.remove("second");
+        backUp();
+
+        Result stop = restore(file);
+
+        assertThat(commands(stop)).hasSize(3);
+        assertThat(stop.err()).endsWith("#choose-a-backup).\n");
+    }
+
+    @Test
+    void aDeletedTopicOfSaveRecordsNeedsNoOption() {
+        List.of("kept", "scratch").forEach(topic -> broker.leaders.put(topic, List.of(1)));
+        backUp();
+        broker.leaders.remove("scratch");
+        backUp("--save-records=scratch");
+
+        assertThat(restore(file).exits(0).err()).containsIgnoringWhitespaces("records of scratch");
+    }
+
+    @Test
+    void anEndThatTheBackupCouldNotReadIsNamedAsACause() {
+        end = tieredEnd;
+        backUp();
+        tier();
+        shell.brokers.unanswered.put(new TopicPartition("orders", 0), OffsetKind.END);
+        backUp();
+
+        assertThat(restore(file).exits(1).err()).containsIgnoringWhitespaces("a leader that did not answer");
+        restore(file, "--trust-backup").exits(0);
+    }
+
     @Test
     void aDamagedRunIsOnlyAWarning() throws IOException {
         backUp();
@@ -258,6 +346,12 @@ final class BackupChoiceTest {
     @MethodSource("seeds")
     void aRestoreUsesARunFromBeforeTheLossOrStops(int seed) {
         Random random = new Random(seed * 7_919L);
+        // A quiet log stays shorter after the loss. Without one, all logs may grow back.
+        boolean hasQuietLog = seed % 3 > 0;
+        if (hasQuietLog) {
+            broker.leaders.put("quiet", List.of(1));
+            shell.logEnd("quiet", 0, 10_000);
+        }
         long lastGoodMs = backUp();
         for (int run = random.nextInt(20); run > 0; run--) {
             live(random);
@@ -271,15 +365,16 @@ final class BackupChoiceTest {
         }
         long lossMs = lastGoodMs + 1;
         loseDisks();
-        // Only three copies are kept, and the first whole run after the loss may need one for an outage's last run.
-        int shrinkings = 1;
-        int runsAfterTheLoss = random.nextInt(12);
+        shell.logEnd("quiet", 0, 0);
+        // Once all logs have grown back, the three newest copies stay, and an outage's last run may need one of them.
+        int shrinkings = hasQuietLog ? Integer.MAX_VALUE : 1;
+        int runsAfterTheLoss = random.nextInt(15);
         for (int run = 0; run < runsAfterTheLoss; run++) {
             // The first run must find the log still shorter, or nothing tells that it was emptied.
             long shorter = random.nextInt(100);
             live(random);
             end = run == 0 ? shorter : end;
-            if (run > 0 && random.nextInt(4) == 0 && shrinkings-- > 0) {
+            if (run > 0 && random.nextInt(4) > 0 && shrinkings-- > 0) {
                 shrink(random);
             }
             backUp();

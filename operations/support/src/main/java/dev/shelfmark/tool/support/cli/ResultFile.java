@@ -2,6 +2,7 @@ package dev.shelfmark.tool.support.cli;
 
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.FileErrors;
+import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
@@ -16,7 +17,9 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * An output file of a command. The constructor fails if the file cannot be written, so create this object before doing
@@ -67,6 +70,15 @@ public record ResultFile(String option, Path file) {
     /** Replaces the file atomically with one that only its owner can read. */
     public void writePrivately(Content content) {
         replace(content, "rw-------");
+    }
+
+    /** Returns the temporary files in the directory that are so old that their command must have been killed. */
+    public Stream<Path> leftovers(long nowMs) {
+        return Stream.ofNullable(file.resolveSibling(".").toFile().listFiles())
+                .flatMap(Stream::of)
+                .filter(other -> other.getName().matches("\\.shelfmark-\\d+\\.tmp")
+                        && nowMs - other.lastModified() > Duration.ofDays(1).toMillis())
+                .map(File::toPath);
     }
 
     /**

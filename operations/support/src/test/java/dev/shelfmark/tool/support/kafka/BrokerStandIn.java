@@ -153,6 +153,11 @@ public final class BrokerStandIn implements AutoCloseable {
         answers.put(request, unused -> answer);
     }
 
+    /** Like {@link #support}, for an answer that depends on the request. */
+    public void answerWith(ApiKeys request, Function<AbstractRequest, ApiMessage> answer) {
+        answers.put(request, answer);
+    }
+
     /** Lists another stand-in as broker 3. Only requests that go to every broker are meant to reach it. */
     public void listAlso(BrokerStandIn broker) {
         other = broker.advertised.duplicate().setNodeId(3);
