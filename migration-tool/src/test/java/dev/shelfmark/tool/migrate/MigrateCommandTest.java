@@ -508,7 +508,7 @@ class MigrateCommandTest extends MigratingCluster {
         assertThat(rollback("--prepare-only").exits(0).nextSteps())
                 .singleElement()
                 .asString()
-                .endsWith("run 'shelfmark rollback --yes'");
+                .endsWith("and then 'shelfmark rollback --yes'");
         assertThat(now().state()).isEqualTo(ClusterState.READY);
         long records = shell.brokers.size();
         migrate().exits(0);
