@@ -51,7 +51,7 @@ record GapGuard(Migration run, SkipOption option) {
         }
     }
 
-    private void requirePassed(List<Coverage.Gap> gaps) {
+    void requirePassed(List<Coverage.Gap> gaps) {
         if (gaps.isEmpty()) {
             return;
         }
@@ -66,7 +66,12 @@ record GapGuard(Migration run, SkipOption option) {
 
     /** We move no group. Advising one to read on is safe only where the brokers take it past the gap today. */
     private static LostRange toBePassed(LostRange range, boolean passesNow) {
-        boolean canReadOn = range.remedy() == Remedy.READ_ON || (passesNow && range.remedy() == Remedy.UPGRADE);
-        return canReadOn ? range.asReadable() : range.asReadable().whilePaused();
+        Remedy remedy = switch (range.remedy()) {
+            case UPGRADE -> passesNow ? Remedy.READ_ON : Remedy.FAIL_THERE;
+            case NEXT_UPLOAD -> passesNow ? Remedy.NEXT_UPLOAD : Remedy.FAIL_THERE;
+            case STOP -> Remedy.MOVE_BY_HAND;
+            default -> range.remedy();
+        };
+        return new LostRange(range.partition(), range.logStart(), range.end(), range.end(), remedy);
     }
 }

@@ -3,6 +3,7 @@ package dev.shelfmark.tool.rollback;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.tool.migrate.comparison.ReadHole;
 import dev.shelfmark.tool.migrate.preflight.HiddenTopics;
+import dev.shelfmark.tool.migrate.preflight.MissingOffsets;
 import dev.shelfmark.tool.migrate.run.Migration;
 import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.tool.migrate.shared.Obstacles;
@@ -113,7 +114,7 @@ final class LossCheck {
     /**
      * Stops the rollback if what has been exported loses records. Brokers may have added second copies since the
      * retirement, and only a new export can leave these out. Expired rows are not judged again, because deletions pause
-     * with the uploads. The groups are, because the operator may have taken hours to confirm.
+     * with the uploads. The gaps and groups are, because the operator may have taken hours to confirm.
      */
     void requireSafeExport(OverlapSearch search, List<ReadHole> holes) {
         Map<Uuid, TopicInfo> topics = run.kafka.topics();
@@ -127,7 +128,7 @@ final class LossCheck {
                         retirementAdvice() + ", or stay with the catalogue until these records have expired.")
                 .ifPresent(found::add);
         require(found);
-        gaps.requirePassed();
+        gaps.requirePassed(MissingOffsets.find(run, () -> {}, run.kafka));
     }
 
     private String retirementAdvice() {

@@ -317,6 +317,8 @@ class RollbackLossesTest extends MigratingCluster {
     void theRehearsalAndThePromptAdviseTheOrderThatLeavesNoRetiredObject() throws IOException {
         nameTheBucket();
         List<SegmentRecord> kept = tierWithSecondCopies();
+        // The restart that precedes a rollback makes new leaders upload second copies.
+        tier(AuditFixture.segment(SegmentState.COPY_SEGMENT_FINISHED, 40, 49, Map.of(0, 40L), Duration.ofMinutes(5)));
 
         assertThat(rollback("--prepare-only").exits(0).nextSteps())
                 .singleElement()
@@ -576,6 +578,84 @@ class RollbackLossesTest extends MigratingCluster {
         };
 
         assertThat(assertStopped(rollback(GAP))).contains("back in its earlier state", "Let billing read");
+    }
+
+    @Test
+    void aSegmentThatIsGivenUpDuringTheRollbackStopsTheSwitch() {
+        tierAroundAGap();
+        SegmentRecord inner = tier(10, 19);
+        shell.provider.beforeRecord = next -> {
+            if (next.state() == ClusterState.DRAINING_TO_BRIDGED) {
+                rows.put(AuditFixture.copy(inner, SegmentState.DELETE_SEGMENT_FINISHED, 0));
+            }
+        };
+
+        assertThat(assertStopped(rollback())).contains("back in its earlier state", "Let billing read");
+    }
+
+    /** An unclean election at offset 10 has abandoned the rest of the first segment, and the new 10 to 19 are lost. */
+    @Test
+    void aHalfAbandonedSegmentDoesNotHideAGap() {
+        tier(0, 19, Map.of(0, 0L, 1, 15L));
+        tier(20, 29, Map.of(2, 20L));
+        shell.brokers.epochEnds.putAll(Map.of(0, 10L, 1, 10L));
+        brokers.time = Shell.NOW;
+        brokers.beat();
+        shell.localStart(rows.key().topicId(), "orders", 0, 30);
+        shell.brokers.groups.commit("billing", orders.topicPartition(), 5);
+
+        assertThat(assertStopped(rollback(GAP))).contains("Let billing read");
+
+        rollback(GAP, "--accept-skipping", "billing").exits(0);
+        assertThat(rollback().exits(1).err()).contains("orders-0 (offsets 10 to 19)");
+    }
+
+    /** The new leader has not told its last tiered offset, so the partition summary's 19 stands in for that. */
+    @Test
+    void recordsThatANewLeaderHasYetToUploadAreNoGap() {
+        tier(0, 19);
+        shell.brokers.epochEnds.put(0, 10L);
+        shell.localStart(rows.key().topicId(), "orders", 0, 5);
+        shell.brokers.latestTiered.remove(orders.topicPartition());
+
+        rollback().exits(0);
+    }
+
+    @Test
+    void aGroupBeforeALastGapCanReadOnAfterTheNextUpload() {
+        tierAroundAGap();
+        tier(10, 19);
+        shell.localStart(rows.key().topicId(), "orders", 0, 40);
+
+        assertThat(assertStopped(rollback(GAP))).contains("Wait for the partition's next upload");
+
+        tier(40, 49);
+        assertThat(assertStopped(rollback(GAP))).contains("Let billing read");
+    }
+
+    @Test
+    void aGroupInAFirstGapOnlyHasToBeMoved() {
+        tierAroundAGap();
+        shell.logStart("orders", 0, 10, 0);
+        shell.brokers.groups.commit("billing", orders.topicPartition(), 12);
+
+        Result stopped = rollback(GAP);
+        assertThat(assertStopped(stopped)).contains("Stop billing, and reset");
+        assertThat(stopped.err()).contains("ends at offset 20");
+
+        shell.brokers.groups.commit("billing", orders.topicPartition(), 20);
+        rollback(GAP).exits(0);
+    }
+
+    @Test
+    void aShareGroupThatCannotPassAGapOnlyHasToBeAccepted() {
+        tierAroundAGap();
+        shell.brokers.groups.shareGroups.add("billing");
+        rollback(GAP, "--accept-skipping", "billing").exits(0);
+
+        assertThat(rollback().exits(1).err()).contains("Accept billing with the option above");
+
+        rollback("--accept-skipping", "billing").exits(0);
     }
 
     /** Once the cluster is bridged, a group that reads on would skip, so that is no longer the advice. */

@@ -20,6 +20,7 @@ import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
+import dev.shelfmark.tool.support.log.LeaderLog;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -84,12 +85,14 @@ public final class MissingOffsets {
         Set<TopicPartition> names =
                 unknown.values().stream().map(TopicIdPartition::topicPartition).collect(Collectors.toSet());
         Map<TopicPartition, LogRange> logs = Answer.onlyKnown(leaders.ranges(names));
+        var epochEnds = LeaderLog.endsOf(leaders, names);
         unknown.forEach((key, partition) -> tiered.computeIfPresent(
                 partition,
                 (same, offsets) -> Coverage.expectedBy(
                         offsets,
                         Objects.requireNonNull(summaries.get(key)),
-                        logs.getOrDefault(partition.topicPartition(), LogRange.UNKNOWN))));
+                        logs.getOrDefault(partition.topicPartition(), LogRange.UNKNOWN),
+                        epochEnds.apply(partition.topicPartition()))));
         return Coverage.gaps(leaders, run.clusterId, run.store, tiered);
     }
 

@@ -17,6 +17,7 @@ import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.check.TieredCluster;
 import dev.shelfmark.tool.check.finding.FindingCause;
+import dev.shelfmark.tool.support.cluster.Actor;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
@@ -60,6 +61,21 @@ final class CleanCommandTest extends TieredCluster {
     private void planAndApply(String more) {
         clean(more).exits(0);
         clean(" --yes").exits(0);
+    }
+
+    private static SegmentRecord.Builder justRetired() {
+        return at(Shell.NOW, in(DELETE_SEGMENT_FINISHED, segment(100, 199))).toBuilder()
+                .brokerId(Actor.REPAIR);
+    }
+
+    @Test
+    void ofRecentObjectsOnlyThoseOfARetiredSecondCopyAreDeleted() {
+        SegmentRecord copy = whole(justRetired().finishedVersion(1).build());
+        SegmentRecord neverFinished = whole(justRetired().build());
+
+        planAndApply("");
+
+        assertThat(List.of(live, copy, neverFinished)).filteredOn(this::exists).containsExactly(live, neverFinished);
     }
 
     @Test

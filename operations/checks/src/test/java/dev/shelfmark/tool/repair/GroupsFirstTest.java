@@ -4,10 +4,12 @@ import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.check.TieredCluster;
+import dev.shelfmark.tool.support.groups.PassingPlugin;
 import dev.shelfmark.tool.support.kafka.FetchProbe;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.MemoryGroups;
@@ -15,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
@@ -149,6 +152,47 @@ final class GroupsFirstTest extends TieredCluster {
         assertThat(groups.offset("billing", PARTITION)).isEqualTo(200);
     }
 
+    private static SegmentRecord ofNewLeader(long start, long end) {
+        return SegmentRecord.builder(UUID.randomUUID(), start, end, LeaderEpochs.of(3, start))
+                .state(COPY_SEGMENT_FINISHED)
+                .sizeInBytes(4711)
+                .eventTimestampMs(MONTH_AGO.toEpochMilli())
+                .build();
+    }
+
+    /** An unclean election at offset 250 has abandoned the second half of the segment from 200 to 299. */
+    @ParameterizedTest
+    @ValueSource(longs = {289, 299, 349})
+    void aHalfAbandonedSegmentDoesNotHideALoss(long last) {
+        whole(lost);
+        SegmentRecord missing = row(ofNewLeader(250, last));
+        whole(ofNewLeader(last + 1, 399));
+        shell.brokers.epochEnds.put(2, 250L);
+        localStart(400);
+        groups.commit("nightly", PARTITION, 0);
+
+        shell.brokers.fetchResults = offset -> FetchProbe.Result.SERVED;
+        assertThat(repair(RETIRE).exits(1).err()).contains("still serves orders-7 (offsets 250 to " + last + ")");
+        shell.brokers.fetchResults = offset -> FetchProbe.Result.OUT_OF_RANGE;
+        assertThat(repair(RETIRE).exits(1).err()).contains("Upgrade the plugin");
+        assertThat(state(missing)).isEqualTo(COPY_SEGMENT_FINISHED);
+
+        runs(1);
+        assertThat(repair(RETIRE).exits(0).err()).contains("gave up offsets 250 to " + last + " of orders-7\n");
+    }
+
+    /** The new leader has not told its last tiered offset, so the partition summary's 299 stands in for that. */
+    @Test
+    void recordsThatANewLeaderHasYetToUploadAreNoGap() {
+        whole(lost);
+        shell.brokers.epochEnds.put(2, 250L);
+        shell.brokers.logRanges.put(PARTITION, new LogRange(0, 2, 280));
+        localStart(200);
+        latestTiered(-1);
+
+        check("").exits(0);
+    }
+
     @Test
     void aPassedGapNextToTheSegmentIsNotTakenForServedRecords() {
         row(lost);
@@ -203,6 +247,23 @@ final class GroupsFirstTest extends TieredCluster {
         repair(" --yes" + LOSE).exits(0);
 
         assertThat(state()).isEqualTo(ClusterState.READY);
+    }
+
+    /** A broker that refuses the catalogue writes no heartbeat, and a backup's heartbeats may be from before an upgrade. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRecoveryThatCannotKnowThePluginsVersionSaysWhichIsNeeded(boolean isFromBackup) {
+        if (isFromBackup) {
+            plugin = "0.10.0";
+            heartbeat(1, 1, MONTH_AGO);
+        }
+        brokerRefuses();
+        groups.commit("nightly", PARTITION, 0);
+
+        assertThat(repair(LOSE).exits(0).err()).contains(PassingPlugin.NEEDED);
+        assertThat(repair(" --yes" + LOSE).exits(0).err()).contains(PassingPlugin.NEEDED, "is ready");
+
+        assertThat(groups.offset("nightly", PARTITION)).isZero();
     }
 
     @Test
@@ -293,6 +354,8 @@ final class GroupsFirstTest extends TieredCluster {
     @EnumSource(names = {"THE_PARTITION", "THE_CLUSTER"})
     void withAnOlderPluginARecoveryResumesOnlyWithTheAcceptedGroups(Paused paused) {
         makeTheRepairPause(paused);
+        plugin = "0.10.0";
+        runs(1);
         groups.commit("nightly", PARTITION, 0);
         groups.commit("billing", PARTITION, 100);
 
@@ -307,6 +370,8 @@ final class GroupsFirstTest extends TieredCluster {
     void aPausedLeaderNeedNotConfirmAndNoGroupIsMovedUnlessTheRecoverySucceeds() {
         row(lost);
         makeTheRepairPause(Paused.THE_CLUSTER);
+        plugin = "0.10.0";
+        runs(1);
         shell.brokers.fetchResults = offset -> FetchProbe.Result.UNKNOWN;
         groups.commit("billing", PARTITION, 100);
 

@@ -13,6 +13,7 @@ import dev.shelfmark.tool.check.snapshot.SegmentCoverage;
 import dev.shelfmark.tool.check.snapshot.SegmentObjects;
 import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
+import dev.shelfmark.tool.support.log.LeaderLog;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -35,8 +36,11 @@ public final class GapRules {
     private GapRules() {}
 
     static List<Finding> evaluate(PartitionSnapshot snapshot, SegmentCoverage coverage) {
-        List<Finding> gaps = new ArrayList<>(betweenSegments(snapshot, coverage));
-        List<Finding> ofTieredRange = inTieredRange(snapshot, coverage);
+        List<SegmentRecord> segments = coverage.segments().stream()
+                .flatMap(segment -> LeaderLog.beforeCut(segment, snapshot::cutOf))
+                .toList();
+        List<Finding> gaps = new ArrayList<>(betweenSegments(snapshot, segments));
+        List<Finding> ofTieredRange = inTieredRange(snapshot, segments);
         if (gaps.isEmpty() && ofTieredRange.isEmpty()) {
             return List.of();
         }
@@ -73,12 +77,12 @@ public final class GapRules {
      * segment ended, and the epoch's first segment should begin where the earlier epochs ended. Offsets that a broker
      * is uploading or deleting are not a gap.
      */
-    private static List<Finding> betweenSegments(PartitionSnapshot snapshot, SegmentCoverage coverage) {
+    private static List<Finding> betweenSegments(PartitionSnapshot snapshot, List<SegmentRecord> segments) {
         List<SegmentRecord> inFlight = new ArrayList<>(snapshot.rows().all());
         inFlight.removeIf(row -> row.finished() || !snapshot.isInFlight(row));
         List<Finding> gaps = new ArrayList<>();
         NavigableMap<Integer, Long> ends = new TreeMap<>();
-        for (SegmentRecord segment : coverage.segments()) {
+        for (SegmentRecord segment : segments) {
             for (EpochRange range : segment.epochRanges()) {
                 long start = Math.max(snapshot.log().start(), expectedStart(ends, range));
                 long end = actualStart(segment, range) - 1;
@@ -125,13 +129,13 @@ public final class GapRules {
     }
 
     /** Finds gaps between the log start and the last offset that the leader considers tiered. */
-    private static List<Finding> inTieredRange(PartitionSnapshot snapshot, SegmentCoverage coverage) {
+    private static List<Finding> inTieredRange(PartitionSnapshot snapshot, List<SegmentRecord> segments) {
         if (!snapshot.hasLeaderOffsets()) {
             return List.of();
         }
         TieredOffsets tiered = Coverage.expectedBy(
-                Objects.requireNonNull(snapshot.tiered()), snapshot.rows().summary(), snapshot.log());
-        return Coverage.gaps(snapshot.partition(), snapshot.log(), tiered, coverage.segments()).stream()
+                Objects.requireNonNull(snapshot.tiered()), snapshot.rows().summary(), snapshot.log(), snapshot::cutOf);
+        return Coverage.gaps(snapshot.partition(), snapshot.log(), tiered, segments).stream()
                 .map(gap -> finding(snapshot, gap, null))
                 .toList();
     }

@@ -12,9 +12,9 @@ import dev.shelfmark.tool.check.snapshot.SegmentCoverage;
 import dev.shelfmark.tool.check.snapshot.SegmentObjects;
 import dev.shelfmark.tool.check.snapshot.TopicExistence;
 import dev.shelfmark.tool.support.cluster.Actor;
+import dev.shelfmark.tool.support.cluster.ExpiredOffsets;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
-import dev.shelfmark.tool.support.log.ExpiredOffsets;
 import dev.shelfmark.tool.support.log.RetentionLimits;
 import java.time.Instant;
 import java.util.List;
@@ -295,10 +295,18 @@ public final class OrphanRules {
 
     /** Reports objects as an orphan, unless they were written within {@code --age}. */
     private Optional<Finding> orphan(SegmentObjects objects, String why) {
-        if (isRecent(objects)) {
+        if (isRecent(objects) && !isRetiredCopy(snapshot.rows().find(objects.id()))) {
             return Optional.empty();
         }
         return Optional.of(deletion(FindingCause.ORPHAN, objects, why));
+    }
+
+    /** No broker works on a finished copy that a command has retired, and after a rollback it is too late to delete it. */
+    private boolean isRetiredCopy(@Nullable SegmentRecord row) {
+        return row != null
+                && row.brokerId() == Actor.REPAIR
+                && wasEverFinished(row)
+                && intactRecords.covers(row, snapshot.log().start());
     }
 
     /**

@@ -10,11 +10,11 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.support.cluster.Actor;
+import dev.shelfmark.tool.support.cluster.ExpiredOffsets;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
-import dev.shelfmark.tool.support.log.ExpiredOffsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -167,10 +167,13 @@ public record PartitionSnapshot(
         long firstUntiered = tiered.end();
         RecordSet copies = new RecordSet();
         rows.in(COPY_SEGMENT_FINISHED).stream().filter(this::hasIntactObjects).forEach(copies::add);
-        return segment.epochRanges().stream().allMatch(range -> {
-            long cut = epochEnds.getOrDefault(range.epoch(), Long.MAX_VALUE);
-            return copies.covers(range, log.start(), Math.min(cut, firstUntiered));
-        });
+        return segment.epochRanges().stream()
+                .allMatch(range -> copies.covers(range, log.start(), Math.min(cutOf(range.epoch()), firstUntiered)));
+    }
+
+    /** Returns where the leader has cut an epoch, or {@link Long#MAX_VALUE}. */
+    public long cutOf(int epoch) {
+        return epochEnds.getOrDefault(epoch, Long.MAX_VALUE);
     }
 
     /** Explains that a segment is abandoned, which means that the log was cut before its first record; empty otherwise. */
@@ -180,7 +183,7 @@ public record PartitionSnapshot(
         }
         return segment.epochRanges().stream()
                 .findFirst()
-                .filter(first -> epochEnds.getOrDefault(first.epoch(), Long.MAX_VALUE) <= first.start())
+                .filter(first -> cutOf(first.epoch()) <= first.start())
                 .map(first ->
                         "the segment is abandoned, because an unclean election or a restore of older disks has ended"
                                 + " leader epoch " + first.epoch() + " before offset " + epochEnds.get(first.epoch()));

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.support.cluster;
 
+import com.google.common.collect.Streams;
 import dev.shelfmark.catalogue.CatalogueListener;
 import dev.shelfmark.catalogue.CatalogueSettings;
 import dev.shelfmark.catalogue.SegmentCatalogue;
@@ -18,6 +19,7 @@ import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.Leaders;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
+import dev.shelfmark.tool.support.log.LeaderLog;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -26,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
@@ -53,7 +56,7 @@ public final class Coverage {
             return end - 1;
         }
 
-        /** Whether the plugin takes consumers past the gap, and an election does not change that. */
+        /** Whether the plugin takes consumers past the gap, on every replica that has none of its records on disk. */
         public boolean isPassed() {
             return position == Position.BETWEEN_SEGMENTS;
         }
@@ -90,17 +93,23 @@ public final class Coverage {
         catalogue.onBecomeLeader(tiered.keySet().stream()
                 .map(partition -> KafkaMapping.key(clusterId, partition))
                 .collect(Collectors.toCollection(LinkedHashSet::new)));
-        return find(leaders, clusterId, tiered, key -> {
+        var epochEnds = LeaderLog.endsOf(
+                leaders,
+                tiered.keySet().stream().map(TopicIdPartition::topicPartition).collect(Collectors.toSet()));
+        return find(leaders, tiered, partition -> {
+            PartitionKey key = KafkaMapping.key(clusterId, partition);
             Iterator<SegmentRecord> segments = catalogue.list(key, Function.identity());
             catalogue.onStopPartitions(Set.of(key));
-            return segments;
+            IntToLongFunction endOf = epochEnds.apply(partition.topicPartition());
+            return Streams.stream(segments)
+                    .flatMap(segment -> LeaderLog.beforeCut(segment, endOf))
+                    .iterator();
         });
     }
 
     /** Returns all offsets that brokers consider tiered, as the gaps that an empty catalogue would have. */
     public static List<Gap> allTiered(Brokers brokers) {
-        return find(
-                brokers, brokers.clusterId(), brokers.tieredOffsets(all -> true), key -> Collections.emptyIterator());
+        return find(brokers, brokers.tieredOffsets(all -> true), partition -> Collections.emptyIterator());
     }
 
     /** Returns what the groups need if the brokers do not pass the gaps. Leaves out the partitions that have been deleted. */
@@ -137,15 +146,17 @@ public final class Coverage {
 
     /**
      * Returns a leader's offsets as they will be once it has consulted the catalogue. A leader that does not know any
-     * tiered offset yet adopts the highest offset from the partition summary.
+     * tiered offset yet adopts the highest offset from the partition summary, as far as its log has that epoch.
      */
-    public static TieredOffsets expectedBy(TieredOffsets ofLeader, PartitionSummary summary, LogRange log) {
+    public static TieredOffsets expectedBy(
+            TieredOffsets ofLeader, PartitionSummary summary, LogRange log, IntToLongFunction endOf) {
         Map.Entry<Integer, Long> highest = summary.highestOffsets().lastEntry();
         // After an unclean election the summary's last epoch may not be in the log.
         if (ofLeader.latestTiered() >= 0 || highest == null || highest.getKey() < log.leaderEpoch()) {
             return ofLeader;
         }
-        return new TieredOffsets(ofLeader.localStart(), highest.getValue());
+        return new TieredOffsets(
+                ofLeader.localStart(), Math.min(highest.getValue(), endOf.applyAsLong(highest.getKey()) - 1));
     }
 
     /**
@@ -154,13 +165,12 @@ public final class Coverage {
      */
     private static List<Gap> find(
             Leaders leaders,
-            String clusterId,
             Map<TopicIdPartition, TieredOffsets> tieredOffsets,
-            Function<PartitionKey, Iterator<SegmentRecord>> segments) {
+            Function<TopicIdPartition, Iterator<SegmentRecord>> segments) {
         List<Gap> gaps = new ArrayList<>();
         tieredOffsets.forEach((partition, tiered) -> {
             try {
-                gaps.addAll(fromZero(partition, tiered, segments.apply(KafkaMapping.key(clusterId, partition))));
+                gaps.addAll(fromZero(partition, tiered, segments.apply(partition)));
             } catch (StoreException.Corrupt e) {
                 gaps.addAll(fromZero(partition, tiered, Collections.emptyIterator()));
             }

@@ -77,6 +77,11 @@ record Exposure(Group group, TopicPartition partition, long offset, long resumes
     }
 
     Remedy remedy() {
+        Remedy remedy = remedyForConsumers();
+        return remedy == Remedy.FAIL_THERE && group.isShareGroup() ? Remedy.WAIT_THERE : remedy;
+    }
+
+    private Remedy remedyForConsumers() {
         Remedy own = ahead.get(0).remedy();
         if (resumesAt == offset || own == Remedy.UPGRADE || own == Remedy.NEXT_UPLOAD) {
             return own;

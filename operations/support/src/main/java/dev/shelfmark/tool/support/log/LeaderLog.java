@@ -5,12 +5,15 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.Leaders;
 import dev.shelfmark.tool.support.kafka.OffsetKind;
+import dev.shelfmark.tool.support.kafka.TolerantLeaders;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
@@ -63,6 +66,36 @@ public record LeaderLog(TopicPartition partition, long start, long epochsFrom, N
     /** Like {@link #ask(Leaders, Set)}, but leaves out deleted topics, and fails if any other log is unknown. */
     public static Map<TopicPartition, LeaderLog> require(Leaders leaders, Set<TopicPartition> partitions) {
         return Answer.required(ACTION, ask(leaders, partitions));
+    }
+
+    /**
+     * Returns {@link #endOf} for each partition. Fails if a log is unknown, unless its topic was deleted or the leaders
+     * are tolerant, in which case its epochs never end.
+     */
+    public static Function<TopicPartition, IntToLongFunction> endsOf(Leaders leaders, Set<TopicPartition> partitions) {
+        Map<TopicPartition, LeaderLog> logs = leaders instanceof TolerantLeaders
+                ? Answer.onlyKnown(ask(leaders, partitions))
+                : require(leaders, partitions);
+        return partition -> logs.containsKey(partition) ? logs.get(partition)::endOf : epoch -> Long.MAX_VALUE;
+    }
+
+    /**
+     * Returns the offsets, epochs and state of a segment's part that no unclean election has abandoned, if there is one.
+     * For example, if epoch 0 ends at 250, then its segment from 200 to 299 cannot stand in for the log's 250 to 299.
+     */
+    public static Stream<SegmentRecord> beforeCut(SegmentRecord segment, IntToLongFunction endOf) {
+        for (SegmentRecord.EpochRange range : segment.epochRanges()) {
+            long last = Math.max(range.start(), endOf.applyAsLong(range.epoch())) - 1;
+            if (last < segment.startOffset()) {
+                return Stream.empty();
+            } else if (last < range.last()) {
+                return Stream.of(
+                        SegmentRecord.builder(segment.segmentId(), segment.startOffset(), last, segment.leaderEpochs())
+                                .state(segment.state())
+                                .build());
+            }
+        }
+        return Stream.of(segment);
     }
 
     /** Whether a record may have been written after the leader has answered, so that it has to be asked again. */

@@ -1,4 +1,4 @@
-package dev.shelfmark.tool.support.log;
+package dev.shelfmark.tool.support.cluster;
 
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 
@@ -8,12 +8,13 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
-import dev.shelfmark.tool.support.cluster.Actor;
-import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
+import dev.shelfmark.tool.support.log.CountedLog;
+import dev.shelfmark.tool.support.log.LeaderLog;
+import dev.shelfmark.tool.support.log.RetentionLimits;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
