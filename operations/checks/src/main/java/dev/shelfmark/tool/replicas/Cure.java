@@ -67,8 +67,8 @@ final class Cure {
 
     /** Cures what it can, and reports and returns why it has left the other partitions. */
     List<Setback> run(List<PartitionReplicas> affected, Consumer<List<Setback>> report) {
-        partitions.renewSaved();
         affected.forEach(partition -> unfinished.put(partition.name(), partition));
+        stopRefused(Maps.filterKeys(partitions.renewSaved(), unfinished::containsKey));
         while (!unfinished.isEmpty()) {
             context.requireRunning();
             List<PartitionReplicas> seen = look();

@@ -25,7 +25,7 @@ enum CureStep {
     OTHER_REPLICAS,
     /** The controller would refuse the next step or a replica's return, because it names a cordoned broker. */
     UNCORDONING,
-    /** Like {@link #SPARE_REPLICA}, but no other broker could take a replica. */
+    /** Like {@link #SPARE_REPLICA} or {@link #ADDITIONAL_REPLICA}, but no other broker can take a replica now. */
     ANOTHER_BROKER,
     /** No replica is whole, and no other broker could get one. */
     GIVING_UP;

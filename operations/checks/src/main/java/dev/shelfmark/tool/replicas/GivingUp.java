@@ -35,6 +35,8 @@ record GivingUp(Brokers kafka, ToolCommands commands) {
         String selection = " --topic " + Shell.quote(partition.name().topic()) + " --partition "
                 + partition.name().partition() + commands.brokers().forShelfmark();
         return List.of(
+                // Kafka 3.9 does not list the brokers that are down, so the cure cannot wait for them.
+                "If another broker is only down, start it and run the cure again before you go on.",
                 "Make sure that no segment is missing, and repair any gap first:\nshelfmark check --no-probe --only GAP"
                         + selection,
                 "Save offsets " + partition.start() + " to " + (first - 1) + ", which no broker serves, with a broker's"

@@ -29,6 +29,7 @@ record PartitionReplicas(
         Reassignment reassignment,
         SavedAssignment saved,
         long minInSync,
+        Set<Integer> registered,
         List<Integer> running,
         Set<Integer> cordoned) {
 
@@ -181,8 +182,10 @@ record PartitionReplicas(
 
     private CureStep needOfLateReplicas() {
         if (hasNoWholeReplica()) {
-            boolean hasSpare = replicas().size() > saved.replicas().size();
-            return spare().isPresent() && !hasSpare ? CureStep.ADDITIONAL_REPLICA : CureStep.GIVING_UP;
+            if (replicas().size() > saved.replicas().size() || otherBrokers().isEmpty()) {
+                return CureStep.GIVING_UP;
+            }
+            return spare().isPresent() ? CureStep.ADDITIONAL_REPLICA : CureStep.ANOTHER_BROKER;
         }
         if (!canLead(leader()) || !awaited().isEmpty()) {
             return CureStep.OTHER_REPLICAS;
@@ -233,6 +236,14 @@ record PartitionReplicas(
         return candidates().filter(broker -> !saved.replicas().contains(broker)).findFirst();
     }
 
+    /** The brokers that could take a replica, now or once they have been started or uncordoned. */
+    List<Integer> otherBrokers() {
+        return registered.stream()
+                .filter(broker -> !replicas().contains(broker) && !isEligible(broker))
+                .sorted()
+                .toList();
+    }
+
     private Stream<Integer> candidates() {
         return running.stream()
                 .filter(broker -> !replicas().contains(broker) && !cordoned.contains(broker) && !isEligible(broker));
@@ -240,7 +251,8 @@ record PartitionReplicas(
 
     /**
      * The replicas that we advise if the brokers that are down are gone for good. A stalled replica goes too, because
-     * the reassignment would wait for it, and only a whole leader can be trusted to start new ones.
+     * the reassignment would wait for it. New ones must wait until no replica is late, because only then can the
+     * operator repeat a reassignment that has stalled.
      */
     List<Integer> withoutDownBrokers() {
         List<Integer> kept = target(CureStep.ELECTION).stream()
@@ -249,7 +261,7 @@ record PartitionReplicas(
         // During somebody else's reassignment, the list also holds the replicas that are leaving.
         int wanted = saved.replicas().size()
                 - Sets.difference(reassignment.removing(), saved.moved()).size();
-        int missing = canLead(leader()) ? Math.max(0, wanted - kept.size()) : 0;
+        int missing = canLead(leader()) && late().isEmpty() ? Math.max(0, wanted - kept.size()) : 0;
         return Stream.concat(kept.stream(), candidates().limit(missing)).toList();
     }
 

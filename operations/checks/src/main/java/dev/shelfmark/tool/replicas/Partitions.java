@@ -83,6 +83,7 @@ final class Partitions {
         }
         Map<TopicPartition, Reassignment> reassignments = reassigner.reassignments();
         Map<Integer, Boolean> cordons = reassigner.cordons();
+        Set<Integer> registered = Set.copyOf(brokers.registeredBrokers().keySet());
         Set<Integer> cordoned =
                 Maps.filterValues(cordons, isCordoned -> isCordoned).keySet();
         return survey.partitions().stream()
@@ -94,6 +95,7 @@ final class Partitions {
                         reassignments.getOrDefault(name, Reassignment.NONE),
                         savedOrCurrent(name, survey.assignment(name)),
                         Objects.requireNonNull(topics.get(name.topic())).minInSyncReplicas(),
+                        registered,
                         bestSpareFirst(cordons.keySet(), name),
                         cordoned))
                 .toList();
@@ -126,8 +128,8 @@ final class Partitions {
     }
 
     /** Kafka counts an offset's retention from its last commit, so each attempt at a cure commits them again. */
-    void renewSaved() {
-        reassigner.putNotes(Maps.transformValues(saved, SavedAssignment::note));
+    Map<TopicPartition, String> renewSaved() {
+        return reassigner.putNotes(Maps.transformValues(saved, SavedAssignment::note));
     }
 
     /** Call this before the changes that the entries describe, and skip those for which it returns Kafka's refusal. */

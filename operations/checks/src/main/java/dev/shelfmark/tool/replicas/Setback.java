@@ -40,20 +40,13 @@ record Setback(
                                         + " replica is late.",
                                 AGAIN),
                         ToolCommands::cancelReassignments);
-            case UNCORDONING -> cordoned(partition);
+            case UNCORDONING -> cordoned(partition, "", "Lift");
             case END_OF_REASSIGNMENT ->
                 new Setback(
                         partition,
                         "a reassignment that the cure did not start is in progress",
                         List.of("Wait for the reassignment, or cancel it.", AGAIN));
-            case ANOTHER_BROKER ->
-                new Setback(
-                        partition,
-                        "fewer than min.insync.replicas would remain, and no other broker can take a replica",
-                        List.of(
-                                "Start or uncordon another broker, or lower the topic's min.insync.replicas if its"
-                                        + " owners accept the risk.",
-                                AGAIN));
+            case ANOTHER_BROKER -> withoutSpare(partition);
             // Its steps need offsets that only reading can find, so GivingUp adds them.
             case GIVING_UP -> new Setback(partition, "no replica is whole", List.of());
             default ->
@@ -65,6 +58,20 @@ record Setback(
                                         .collect(Collectors.joining(", and ")),
                                 List.of("Bring those replicas back in sync.", AGAIN)));
         };
+    }
+
+    private static Setback withoutSpare(PartitionReplicas partition) {
+        String cause = "fewer than min.insync.replicas would remain";
+        String step = "another broker, or lower the topic's min.insync.replicas if its owners accept the risk.";
+        if (partition.hasNoWholeReplica()) {
+            cause = "no replica is whole, although a new one might become so";
+            step = brokers(partition.otherBrokers()) + ". Remove a broker that is gone for good with"
+                    + " 'kafka-cluster.sh unregister'.";
+        }
+        return new Setback(
+                partition,
+                cause + ", and no other broker can take a replica",
+                List.of("Start or uncordon " + step, AGAIN));
     }
 
     private static String whyAwaited(PartitionReplicas partition, int broker) {
@@ -89,7 +96,7 @@ record Setback(
             return Optional.of(new Setback(partition, cause + ", and no leader answers", List.of(start + loss, AGAIN)));
         }
         if (partition.withoutDownBrokers().stream().anyMatch(partition.cordoned()::contains)) {
-            return Optional.of(cordoned(partition));
+            return Optional.of(cordoned(partition, cause + ", and ", start + "lift"));
         }
         return Optional.of(new Setback(
                 partition,
@@ -103,12 +110,12 @@ record Setback(
                 ToolCommands::replaceDownBrokers));
     }
 
-    private static Setback cordoned(PartitionReplicas partition) {
+    private static Setback cordoned(PartitionReplicas partition, String otherCause, String lift) {
         return new Setback(
                 partition,
-                brokersAre(partition.brokersThat(partition.cordoned()::contains))
+                otherCause + brokersAre(partition.brokersThat(partition.cordoned()::contains))
                         + " cordoned, so Kafka refuses the reassignments that the partition needs",
-                List.of("Lift the cordon until the cure has finished:", AGAIN),
+                List.of(lift + " the cordon until the cure has finished:", AGAIN),
                 ToolCommands::uncordon);
     }
 

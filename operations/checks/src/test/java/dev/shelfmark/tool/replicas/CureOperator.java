@@ -58,12 +58,17 @@ final class CureOperator {
 
     private void take(String steps) {
         String prose = steps.replaceAll("\\s+", " ");
-        List<Integer> down = all("Start brokers? ([\\d, ]+)\\.", prose).stream()
-                .flatMap(list -> Stream.of(list.split(", ", -1)))
-                .map(Integer::valueOf)
+        for (int spare : brokersAfter("Start or uncordon", prose)) {
+            if (!gone.contains(spare)) {
+                kafka.cordoned.remove(spare);
+                kafka.start(spare);
+            } else if (prose.contains("kafka-cluster.sh unregister")) {
+                kafka.decommission(spare);
+            }
+        }
+        List<Integer> startable = brokersAfter("Start", prose).stream()
+                .filter(broker -> !gone.contains(broker))
                 .toList();
-        List<Integer> startable =
-                down.stream().filter(broker -> !gone.contains(broker)).toList();
         if (!startable.isEmpty()) {
             startable.forEach(kafka::start);
             return;
@@ -85,6 +90,13 @@ final class CureOperator {
                 .map(String::strip)
                 .filter(line -> line.startsWith("kafka-"))
                 .forEach(this::run);
+    }
+
+    private static List<Integer> brokersAfter(String verb, String prose) {
+        return all(verb + " brokers? ([\\d, ]+)\\.", prose).stream()
+                .flatMap(list -> Stream.of(list.split(", ", -1)))
+                .map(Integer::valueOf)
+                .toList();
     }
 
     private void run(String command) {

@@ -479,7 +479,9 @@ final class ReplicasCommandTest {
     @CsvSource({"true, 800", "false, 800", "false, 317", "false, 1"})
     void ifAllReplicasAreLateItPrintsHowToSaveAndGiveUpWhatNoBrokerServes(boolean hasSpare, long firstEpoch) {
         Stream.of(1, 2, 3).forEach(broker -> replicas.makeLate(ORDERS, broker));
-        shell.brokers.registered.put(4, hasSpare);
+        if (!hasSpare) {
+            kafka.decommission(4);
+        }
         kafka.stalling.add(4);
         shell.brokers.fetches = (partition, offset) -> offset < firstEpoch ? Result.OUT_OF_RANGE : Result.SERVED;
 
@@ -491,6 +493,45 @@ final class ReplicasCommandTest {
 
         assertThat(replicasOf(ORDERS)).containsExactly(2, 1, 3);
         assertThat(kafka.notes).isEmpty();
+    }
+
+    @ParameterizedTest(name = "cordoned: {0}")
+    @CsvSource({"true", "false"})
+    void noDeletionIsAdvisedWhileABrokerThatCouldGetAWholeReplicaIsDownOrCordoned(boolean isCordoned) {
+        lateAloneBesideBroker2();
+        if (isCordoned) {
+            kafka.cordoned.add(2);
+        } else {
+            kafka.stop(2);
+        }
+
+        assertThat(cure().exits(1).err())
+                .doesNotContain("kafka-delete-records.sh")
+                .contains("Start or uncordon broker 2.");
+
+        kafka.cordoned.clear();
+        kafka.start(2);
+        cure().exits(0);
+        assertThat(replicasOf(ORDERS)).containsExactly(1).allMatch(this::isWhole);
+    }
+
+    @Test
+    void aSpareBrokerThatIsGoneForGoodIsNotAwaitedForEver() {
+        lateAloneBesideBroker2();
+        kafka.stop(2);
+
+        new CureOperator(shell.brokers).withGone(2).follow(cure().exits(1).err());
+
+        assertThat(cure().exits(1).err()).contains("kafka-delete-records.sh");
+    }
+
+    private void lateAloneBesideBroker2() {
+        shell.brokers.topics.replaceAll((id, topic) -> MemoryBrokers.tiered("orders", "min.insync.replicas=1"));
+        Stream.of(3, 4).forEach(kafka::decommission);
+        replicas.assign(ORDERS, 1);
+        replicas.makeLate(ORDERS, 1);
+        shell.brokers.fetches = (partition, offset) ->
+                offset >= 800 || isWhole(kafka.assignment(partition).leader()) ? Result.SERVED : Result.OUT_OF_RANGE;
     }
 
     @ParameterizedTest
@@ -568,9 +609,54 @@ final class ReplicasCommandTest {
         assertThat(replicasOf(secret)).containsExactly(2, 1, 3);
     }
 
+    @Test
+    void aLoginThatMayNotKeepTheSavedAssignmentLeavesSomebodyElsesCureAlone() {
+        replicas.makeLate(ORDERS, 2);
+        kafka.stalling.add(2);
+        cure().exits(1);
+        kafka.stalling.clear();
+        kafka.unreadable.add("orders");
+
+        assertThat(cure().exits(1).err()).contains("cannot cure orders-0: not authorized", "cured 0 of 1");
+
+        assertThat(replicasOf(ORDERS)).containsExactly(1, 3);
+    }
+
+    /** A new replica that stalled would have to be cancelled, and could not be added again while another is late. */
+    @Test
+    void theAdviceForABrokerThatIsGoneAddsNoReplicaWhileOneIsLate() {
+        replicas.makeLate(ORDERS, 2);
+        kafka.stop(3);
+        kafka.stalling.add(4);
+
+        new CureOperator(shell.brokers).withGone(3).follow(cure().exits(1).err());
+
+        assertThat(cure().exits(1).err()).doesNotContain("--cancel").contains("the new replica on broker 4");
+        kafka.stalling.clear();
+        cure().exits(0);
+    }
+
+    @ParameterizedTest(name = "gone for good: {0}")
+    @CsvSource({"false, 2 1 3", "true, 2 1 4"})
+    void aBrokerThatIsDownIsNamedBesideACordonedOne(boolean isGone, String expected) {
+        kafka.stop(3);
+        kafka.cordoned.add(2);
+        CureOperator operator = isGone ? new CureOperator(shell.brokers).withGone(3) : new CureOperator(shell.brokers);
+
+        String advice = cure().exits(1).err();
+
+        assertThat(advice).contains("broker 3 is down", "Start broker 3.");
+        operator.follow(advice);
+        if (isGone) {
+            operator.follow(cure().exits(1).err());
+        }
+        cure().exits(0);
+        assertThat(replicasOf(ORDERS)).isEqualTo(numbers(expected));
+    }
+
     @ParameterizedTest(name = "unregistered: {0}, Kafka 3.9: {1}")
-    @CsvSource({"false, false, 1 2 4", "false, true, 1 2 4", "true, false, 1 2"})
-    void aBrokerThatIsGoneForGoodIsReplacedAsAdvised(boolean isUnregistered, boolean isKafka39, String expected) {
+    @CsvSource({"false, false", "false, true", "true, false"})
+    void aBrokerThatIsGoneForGoodIsRemovedAsAdvised(boolean isUnregistered, boolean isKafka39) {
         kafka.isKafka39 = isKafka39;
         replicas.makeLate(ORDERS, 2);
         kafka.stop(3);
@@ -584,7 +670,7 @@ final class ReplicasCommandTest {
         assertThat(replicasOf(ORDERS)).containsExactlyInAnyOrder(1, 2, 3);
         new CureOperator(shell.brokers).withGone(3).follow(advice);
         cure().exits(0);
-        assertThat(replicasOf(ORDERS)).isEqualTo(numbers(expected)).allMatch(this::isWhole);
+        assertThat(replicasOf(ORDERS)).containsExactly(1, 2).allMatch(this::isWhole);
     }
 
     @Test
