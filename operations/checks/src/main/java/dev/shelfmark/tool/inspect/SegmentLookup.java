@@ -74,7 +74,8 @@ final class SegmentLookup {
         Set<String> topics = new TreeSet<>();
         brokers.tieredPartitions().stream().filter(isSelected).forEach(id -> topics.add(id.topic()));
         catalogued.stream().filter(each -> each.cluster().equals(cluster)).forEach(each -> topics.add(each.topic()));
-        logs.putAll(Maps.filterKeys(leaders.logs(topics), isSelected::test));
+        // Not through the tolerant leaders, which would give up on a partition that lacks only its end offset.
+        logs.putAll(Maps.filterKeys(brokers.logs(topics), isSelected::test));
         leaderLogs.putAll(LeaderLog.ask(
                 leaders, logs.values().stream().map(PartitionLog::partition).collect(Collectors.toSet())));
     }
@@ -91,15 +92,16 @@ final class SegmentLookup {
             return ask(new OffsetLookup(listing, partition, none), 0);
         }
         OffsetLookup lookup = new OffsetLookup(listing, partition, (epoch, offset) -> whyAbsent(log, epoch, offset));
-        Lookup found = ask(lookup, log.start());
+        long start = Objects.requireNonNull(leaderLogs.get(log.partition())).map(LeaderLog::start).orElse(0L);
+        Lookup found = ask(lookup, start);
         Segment first = found.segment().orElse(null);
-        if (first == null || !hasOnlyDeletedMatches(first, log, brokers)) {
+        if (first == null || first.startOffset() >= start || !hasOnlyDeletedMatches(first, log, brokers)) {
             return found;
         }
         List<Candidate> candidates =
                 new ArrayList<>(ask(lookup, first.endOffset() + 1).candidates());
         candidates.add(new Candidate(
-                first, false, "its only records that are recent enough lie below the log start offset " + log.start()));
+                first, false, "its only records that are recent enough lie below the log start offset " + start));
         return new Lookup(candidates);
     }
 
@@ -116,7 +118,7 @@ final class SegmentLookup {
      */
     private boolean hasOnlyDeletedMatches(Segment segment, PartitionLog log, Brokers brokers) {
         Instant timestamp = question.timestamp();
-        if (timestamp == null || segment.startOffset() >= log.start()) {
+        if (timestamp == null) {
             return false;
         }
         // A negative timestamp would ask Kafka for something else.

@@ -9,6 +9,7 @@ import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
+import dev.shelfmark.tool.support.kafka.OffsetKind;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -149,6 +150,15 @@ final class LookupWithBrokersTest {
 
         assertThat(found.exits(0).values("answer")).hasSize(21).containsOnly("true");
         assertThat(shell.brokers.epochRequests).isOne();
+    }
+
+    /** A new leader does so for as long as its partition has fewer than {@code min.insync.replicas}. */
+    @Test
+    void aLeaderThatWithholdsOnlyItsEndOffsetStillDecides() {
+        shell.brokers.unanswered.put(log(orders, 0, 416, 500).topicPartition(), OffsetKind.END);
+
+        assertThat(lookUp("--offset 5").exits(0).out()).contains(selected(first));
+        assertThat(lookUp("--timestamp 6h").exits(0).out()).contains(selected(last));
     }
 
     @Test
