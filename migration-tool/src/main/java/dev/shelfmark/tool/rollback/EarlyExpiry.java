@@ -80,12 +80,10 @@ record EarlyExpiry(Migration run, CountedSegments counted) {
      * cluster, which the size on disk needs, we assume a full active segment.
      */
     private static long untieredBytes(List<SegmentRecord> segments, @Nullable PartitionLog log, TopicInfo topic) {
-        long bytes = CountedLog.untieredBytes(
-                segments.stream()
-                        .filter(row -> log != null && row.startOffset() >= log.localStart())
-                        .toList(),
-                log);
-        return bytes < 0 ? topic.segmentBytes() : bytes;
+        List<SegmentRecord> onDisk = segments.stream()
+                .filter(row -> log != null && row.startOffset() >= log.localStart())
+                .toList();
+        return CountedLog.untieredBytes(onDisk, log).orElse(topic.segmentBytes());
     }
 
     private Obstacle loss(Excess excess, String otherCure) {

@@ -92,7 +92,9 @@ final class SegmentLookup {
             return ask(new OffsetLookup(listing, partition, none), 0);
         }
         OffsetLookup lookup = new OffsetLookup(listing, partition, (epoch, offset) -> whyAbsent(log, epoch, offset));
-        long start = Objects.requireNonNull(leaderLogs.get(log.partition())).map(LeaderLog::start).orElse(0L);
+        long start = Objects.requireNonNull(leaderLogs.get(log.partition()))
+                .map(LeaderLog::start)
+                .orElse(0L);
         Lookup found = ask(lookup, start);
         Segment first = found.segment().orElse(null);
         if (first == null || first.startOffset() >= start || !hasOnlyDeletedMatches(first, log, brokers)) {

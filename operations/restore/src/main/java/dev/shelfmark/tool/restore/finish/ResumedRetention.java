@@ -6,6 +6,7 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.tool.restore.files.Plan;
 import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.groups.LostRange;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
@@ -76,7 +77,13 @@ final class ResumedRetention {
                     .filter(row ->
                             row.finished() && log.mayHave(row.leaderEpochs().lastEpoch(), row.endOffset()))
                     .toList();
-            long untiered = Math.max(0, CountedLog.untieredBytes(segments, disks.get(id)));
+            long untiered = limits.bytes() < 0 || segments.isEmpty()
+                    ? 0
+                    : CountedLog.untieredBytes(segments, disks.get(id))
+                            .orElseThrow(() -> CommandException.kafka(
+                                    "cannot tell what retention.bytes would delete from " + partition.name()
+                                            + ", because its leader has not reported the size of its log",
+                                    null));
             CountedLog.Cycle cycle =
                     CountedLog.withPlugin(segments, log.start(), untiered).cycle(limits, now);
             if (cycle.newStart() > log.start()) {

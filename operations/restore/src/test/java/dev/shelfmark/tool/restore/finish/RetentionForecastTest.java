@@ -2,11 +2,13 @@ package dev.shelfmark.tool.restore.finish;
 
 import static dev.shelfmark.tool.AuditFixture.finished;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.restore.files.Plan;
+import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.log.RetentionLimits;
@@ -68,6 +70,19 @@ class RetentionForecastTest {
         assertThat(forecast(200, 0, 2).losses()).isEmpty();
     }
 
+    @Test
+    void anUnknownSizeOnDiskIsAnErrorOnlyIfASizeLimitCouldDeleteASegment() {
+        assertThat(forecast(300, -1, 3).losses()).isEmpty();
+
+        orders.put(finished(0, 0, 99), finished(0, 100, 199), finished(0, 200, 299));
+
+        assertThat(forecast(300, -1, -1).losses()).isEmpty();
+        assertThatThrownBy(() -> forecast(300, -1, 3))
+                .isInstanceOf(CommandException.class)
+                .hasMessageContainingAll("retention.bytes", "orders-0");
+    }
+
+    /** A negative number of segments stands for an unknown size, or for no limit. */
     private ResumedRetention.Forecast forecast(long localStart, int localSegments, int limit) {
         String topicId = TextualId.of(orders.key().topicId());
         var id = new TopicIdPartition(Uuid.fromString(topicId), 0, "orders");

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -51,13 +52,13 @@ public record CountedLog(List<SegmentRecord> segments, long start, long untiered
                 segments.stream().filter(row -> !copies.contains(row)).toList(), start, untieredBytes);
     }
 
-    /** Returns how much of the leader's disk none of these segments has, or -1 if the leader has not told its size. */
-    public static long untieredBytes(Collection<SegmentRecord> segments, @Nullable PartitionLog log) {
+    /** Returns how much of the leader's disk none of these segments has, if the leader has told its size. */
+    public static OptionalLong untieredBytes(Collection<SegmentRecord> segments, @Nullable PartitionLog log) {
         return log == null || log.bytes() < 0 || log.localStart() < 0
-                ? -1
-                : Math.max(
+                ? OptionalLong.empty()
+                : OptionalLong.of(Math.max(
                         0,
-                        log.bytes() - withPlugin(segments, log.localStart(), 0).bytes());
+                        log.bytes() - withPlugin(segments, log.localStart(), 0).bytes()));
     }
 
     public static long bytesOf(Collection<SegmentRecord> segments) {

@@ -383,7 +383,7 @@ public final class UploadProgress {
 
     /** The bytes that only the brokers have, or -1 if that is not known. */
     public long waitingBytes() {
-        return hasLocalRows ? CountedLog.untieredBytes(tiered, log) : -1;
+        return hasLocalRows ? CountedLog.untieredBytes(tiered, log).orElse(-1) : -1;
     }
 
     /** The last attempt to upload the records that wait, or null. */
