@@ -77,6 +77,17 @@ final class UnreplicatedRecordsTest {
         }
     }
 
+    @Test
+    void theRecordsOfATopicThatIsDeletedMeanwhileDoNotCountAsReplicated() {
+        try (KafkaClients kafka = connectAfter(FIRST_PRODUCER_ID, REPLICATED + 1)) {
+            var wait = new ReplicationWait(kafka, "_schemas", FIRST_PRODUCER_ID, broker.leaders::clear);
+            var firstOffsets = Map.of(new TopicPartition("_schemas", 0), BrokerStandIn.START);
+
+            assertThat(catchThrowable(() -> wait.await(firstOffsets, Deadline.in(Duration.ZERO))))
+                    .hasMessageContaining("the topic has been deleted");
+        }
+    }
+
     private static DescribeProducersResponseData producers(long producerId, int records) {
         var producer = new ProducerState().setProducerId(producerId).setLastSequence(records - 1);
         var partition = new PartitionResponse().setActiveProducers(List.of(producer));

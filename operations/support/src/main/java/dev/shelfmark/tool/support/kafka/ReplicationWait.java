@@ -5,6 +5,7 @@ import dev.shelfmark.tool.support.failure.CommandException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.admin.DescribeProducersOptions;
 import org.apache.kafka.clients.admin.DescribeProducersResult.PartitionProducerState;
@@ -35,12 +36,12 @@ public record ReplicationWait(KafkaClients kafka, String topic, long firstProduc
         Map<TopicPartition, LogRange> ranges = new HashMap<>();
         BooleanSupplier isReplicated = () -> {
             checkpoint.run();
-            ranges.putAll(
-                    Answer.required("list the offsets of", new KafkaLeaders(kafka).ranges(firstOffsets.keySet())));
+            new KafkaLeaders(kafka)
+                    .ranges(firstOffsets.keySet())
+                    .forEach((name, range) -> ranges.put(name, range.orFail("list the offsets of " + name)));
             return producers.entrySet().stream()
                     .allMatch(each -> firstOffsets.getOrDefault(each.getKey(), 0L) + appended(each.getValue())
-                            <= ranges.getOrDefault(each.getKey(), LogRange.UNKNOWN)
-                                    .end());
+                            <= Objects.requireNonNull(ranges.get(each.getKey())).end());
         };
         if (!deadline.await(POLL, isReplicated)) {
             throw CommandException.kafka(
