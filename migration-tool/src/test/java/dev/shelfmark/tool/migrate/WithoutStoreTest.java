@@ -71,9 +71,11 @@ final class WithoutStoreTest extends MigratingCluster {
         assertThat(shell.runConfigured(check + BROKERS).exits(1).out())
                 .contains("GAP", "unfinished upload", "unfinished deletion")
                 .isEqualTo(findings);
-        assertThat(shell.runConfigured(explain + BROKERS).exits(0).out())
-                .contains("REMOTE_SIZE")
-                .isEqualTo(explanation.replaceFirst("source,.*METADATA_TOPIC\\R", ""));
+        // Only the plugin takes consumers past a gap.
+        String effectOfGap = "(?<=not in any readable segment\\.).*(?= The same applies)";
+        assertThat(shell.runConfigured(explain + BROKERS).exits(0).out().replaceAll(effectOfGap, ""))
+                .contains("REMOTE_SIZE", "GAP")
+                .isEqualTo(explanation.replaceFirst("source,.*METADATA_TOPIC\\R", "").replaceAll(effectOfGap, ""));
     }
 
     @Test
