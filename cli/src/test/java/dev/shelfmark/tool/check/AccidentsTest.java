@@ -209,6 +209,18 @@ final class AccidentsTest extends TieredCluster {
         assertThat(agreedKinds()).isEmpty();
     }
 
+    /** Each replica rolls its segments at other offsets, so the new leader may not have passed the failed one yet. */
+    @Test
+    void failuresAreOverOnceANewLeaderHasUploaded() throws IOException {
+        logStartsAt(0);
+        tier(0);
+        List.of(900L, 90L, 60L).forEach(this::failUpload);
+        assertThat(agreedKinds()).containsExactly("STALLED_UPLOAD");
+
+        report(segment(100, 149).toBuilder().brokerId(1).build(), 10, COPY_SEGMENT_STARTED, COPY_SEGMENT_FINISHED);
+        assertThat(agreedKinds()).isEmpty();
+    }
+
     @Test
     void aRetryAndWhatFormerLeadersHaveLeftAreNoFinding() throws IOException {
         logStartsAt(0);

@@ -203,10 +203,10 @@ public final class UploadProgress {
                 : Optional.empty();
     }
 
-    /** Counts only the last broker's attempts, because each change of the leader can leave one behind. */
+    /** Counts only the last broker's attempts since the last upload, because a former leader can leave some behind. */
     private boolean keepsFailing(SegmentRecord last) {
         long begun = attempts.stream()
-                .filter(row -> row.brokerId() == last.brokerId())
+                .filter(row -> row.brokerId() == last.brokerId() && row.eventTimestampMs() >= lastUploadMs)
                 .count();
         return begun - (last.state() == SegmentState.COPY_SEGMENT_STARTED ? 1 : 0) >= FAILURES_OF_A_STALL;
     }
