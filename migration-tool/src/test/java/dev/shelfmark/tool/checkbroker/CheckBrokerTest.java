@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.provider.EnvVarConfigProvider;
 import org.apache.kafka.common.config.provider.FileConfigProvider;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 import org.junit.jupiter.api.Test;
@@ -183,6 +184,17 @@ final class CheckBrokerTest {
                 "config.providers", "vault",
                 "config.providers.vault.class", "com.example.Vault",
                 "message.max.bytes", "${vault:kafka:size}"));
+        assertThat(check("--output json").exits(0).values("kind")).containsExactly("NOT_TRIED");
+    }
+
+    @Test
+    void aVariableThatOnlyTheBrokersServiceHasIsNoObstacle() throws IOException {
+        tier("orders");
+        machine.settings.put("message.max.bytes", "${env:ONLY_IN_THE_BROKERS_SERVICE}");
+        assertNotReady("Kafka would refuse message.max.bytes");
+
+        machine.settings.put("config.providers", "env");
+        machine.settings.put("config.providers.env.class", EnvVarConfigProvider.class.getName());
         assertThat(check("--output json").exits(0).values("kind")).containsExactly("NOT_TRIED");
     }
 

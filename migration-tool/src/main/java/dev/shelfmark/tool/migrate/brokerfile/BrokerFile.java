@@ -64,7 +64,7 @@ public record BrokerFile(
     }
 
     /** Returns the placeholders in some values, apart from those whose provider the file does not declare. */
-    private Stream<MatchResult> placeholders(Collection<String> values) {
+    Stream<MatchResult> placeholders(Collection<String> values) {
         List<String> declared = split(settings.getOrDefault(PROVIDERS, "")).toList();
         return values.stream()
                 .flatMap(value ->

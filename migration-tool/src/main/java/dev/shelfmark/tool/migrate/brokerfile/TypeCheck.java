@@ -50,7 +50,12 @@ public final class TypeCheck {
 
     private static Optional<Obstacle> parse(BrokerFile file, ConfigKey key) {
         try {
-            ConfigDef.parseType(key.name, file.get(key.name), key.type);
+            String value = file.get(key.name);
+            if (file.placeholders(List.of(value)).findAny().isPresent()) {
+                String problem = key.name + " was not tested, because its placeholder has no value here";
+                return Optional.of(file.notTried(problem, "Pass the variables of the broker's service, or correct it"));
+            }
+            ConfigDef.parseType(key.name, value, key.type);
             return Optional.empty();
         } catch (ConfigException quotesTheValue) {
             // A placeholder may have led to a secret.
