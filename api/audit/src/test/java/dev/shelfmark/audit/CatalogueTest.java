@@ -86,6 +86,7 @@ final class CatalogueTest {
     private int pagesOfSegments;
     private int pagesOfPartitions;
     private int searches;
+    private int listsOfClusters;
     private final List<PartitionKey> historiesRead = new ArrayList<>();
     private int mostIdsBetweenCommits = Integer.MAX_VALUE;
     private UnaryOperator<CatalogueListing.Listed<SegmentRecord>> damage = UnaryOperator.identity();
@@ -527,6 +528,18 @@ final class CatalogueTest {
     }
 
     @Test
+    void aLookupListsNoClustersUnlessItsOwnIsUnknown() {
+        fill();
+        Partition partition = catalogue.partitions(ORDERS).get(0);
+        listsOfClusters = 0;
+
+        catalogue.lookUp(partition, 20);
+
+        assertThat(listsOfClusters).isZero();
+        assertFails(Kind.UNKNOWN_CLUSTER, () -> catalogue.warnings(Filter.all().cluster("other")));
+    }
+
+    @Test
     void aQuestionFailsWhileBrokersRefuseTheCatalogue() {
         fill();
         store.initCatalogueId("c", "id");
@@ -595,6 +608,7 @@ final class CatalogueTest {
 
         @Override
         public List<ClusterRecord> clusters() {
+            listsOfClusters++;
             return store.listing().clusters();
         }
 

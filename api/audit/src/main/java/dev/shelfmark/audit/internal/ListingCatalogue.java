@@ -153,8 +153,13 @@ public final class ListingCatalogue implements Catalogue {
 
     @Override
     public List<String> warnings(Filter filter) {
-        return ask(() -> rows.clusters(filter).stream()
-                .map(cluster -> ClusterStatus.read(store.administration(), cluster.clusterId(), clock.instant()))
+        Function<String, ClusterStatus> read = id -> ClusterStatus.read(store.administration(), id, clock.instant());
+        // Every lookup comes here, so we list the clusters only if the filter names no registered one.
+        return ask(() -> filter.cluster()
+                .map(read)
+                .filter(status -> status.record().isPresent())
+                .map(Stream::of)
+                .orElseGet(() -> rows.clusters(filter).stream().map(cluster -> read.apply(cluster.clusterId())))
                 .flatMap(status -> Warnings.of(status, store.listing(), filter))
                 .toList());
     }
