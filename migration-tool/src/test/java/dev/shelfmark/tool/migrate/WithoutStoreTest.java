@@ -75,7 +75,9 @@ final class WithoutStoreTest extends MigratingCluster {
         String effectOfGap = "(?<=not in any readable segment\\.).*(?= The same applies)";
         assertThat(shell.runConfigured(explain + BROKERS).exits(0).out().replaceAll(effectOfGap, ""))
                 .contains("REMOTE_SIZE", "GAP")
-                .isEqualTo(explanation.replaceFirst("source,.*METADATA_TOPIC\\R", "").replaceAll(effectOfGap, ""));
+                .isEqualTo(explanation
+                        .replaceFirst("source,.*METADATA_TOPIC\\R", "")
+                        .replaceAll(effectOfGap, ""));
     }
 
     @Test

@@ -12,7 +12,6 @@ public final class ZooKeeperCheck {
 
     /** Returns an obstacle only if a broker says that it uses ZooKeeper, and so none if the brokers hide their settings. */
     public static Optional<Obstacle> find(Brokers kafka) {
-
         return kafka.brokerSettings(kafka.activeBrokers()).entrySet().stream()
                 .filter(broker -> usesZooKeeper(broker.getValue()))
                 .findFirst()

@@ -133,15 +133,11 @@ record TopicDump(
             for (OffsetRange offsets : Iterables.concat(reader.gaps(), gapsAtEnds.apply(reader))) {
                 differences.accept("no segment holds offsets " + offsets + " of " + name + "; run 'shelfmark check'");
             }
-            noteEnd(name, reader);
+            reader.tooRecent()
+                    .ifPresent(record -> notes.accept("the output of " + name + " ends before offset " + record.offset()
+                            + ", which is dated " + Formats.time(Instant.ofEpochMilli(record.timestampMs()))
+                            + ". If older records may follow, go on with --from-offset " + (record.offset() + 1)));
+            reader.untiered().ifPresent(rest -> untiered.accept(name + " from offset " + rest.start()));
         }
-    }
-
-    private void noteEnd(String name, TieredLogReader reader) {
-        reader.tooRecent()
-                .ifPresent(record -> notes.accept("the output of " + name + " ends before offset " + record.offset()
-                        + ", which is dated " + Formats.time(Instant.ofEpochMilli(record.timestampMs()))
-                        + ". If older records may follow, go on with --from-offset " + (record.offset() + 1)));
-        reader.untiered().ifPresent(rest -> untiered.accept(name + " from offset " + rest.start()));
     }
 }

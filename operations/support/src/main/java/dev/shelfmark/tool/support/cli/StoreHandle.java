@@ -99,7 +99,9 @@ public final class StoreHandle {
      */
     public List<ClusterStatus> statuses() {
         warned = true;
-        return ClusterStatus.readAll(schemaAdministration(), context.now());
+        return schemaAdministration().clusters().stream()
+                .map(cluster -> ClusterStatus.read(schemaAdministration(), cluster.clusterId(), context.now()))
+                .toList();
     }
 
     /** Reads the status of one cluster, without asking Kafka. */
