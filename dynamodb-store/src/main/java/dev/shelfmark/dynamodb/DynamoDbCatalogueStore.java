@@ -183,7 +183,7 @@ final class DynamoDbCatalogueStore implements CatalogueStore {
 
     @Override
     public CatalogueListing listing() {
-        return new DynamoDbListing(this, table);
+        return new DynamoDbListing(this, table, new ParallelReads(table.config()));
     }
 
     @Override

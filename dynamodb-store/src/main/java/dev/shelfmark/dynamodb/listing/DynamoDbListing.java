@@ -53,7 +53,8 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
  * <p>DynamoDB bills a filtered query for every item that it examines. A caller that wants both live and deleted
  * segments, in any order, therefore gets them {@linkplain #allSegments in one pass} over the table.
  */
-public final class DynamoDbListing implements CatalogueListing {
+public record DynamoDbListing(CatalogueStore store, DynamoDbTable table, ParallelReads parallel)
+        implements CatalogueListing {
 
     /**
      * How many times to look for a missing summary. A new partition's registry item and its summary are written in one
@@ -63,16 +64,6 @@ public final class DynamoDbListing implements CatalogueListing {
 
     /** Selects everything that is not in the index of live segments, so that each segment is in one listing, whatever its state. */
     private static final String NOT_LIVE = "attribute_not_exists(#position)";
-
-    private final CatalogueStore store;
-    private final DynamoDbTable table;
-    private final ParallelReads parallel;
-
-    public DynamoDbListing(CatalogueStore store, DynamoDbTable table) {
-        this.store = store;
-        this.table = table;
-        this.parallel = new ParallelReads(table.config());
-    }
 
     @Override
     public void verify() {

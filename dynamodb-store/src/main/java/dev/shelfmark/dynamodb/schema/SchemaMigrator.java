@@ -35,8 +35,10 @@ import software.amazon.awssdk.utils.builder.SdkBuilder;
  * Creates and upgrades the table, which requires the owner's permissions. Each step runs only if it is still needed, so
  * a second run finishes the work of an interrupted one. In the same way, a run on a restored table enables the settings
  * that backups do not include, such as the time to live.
+ *
+ * @param limit how to describe the deadline in an error message
  */
-public final class SchemaMigrator {
+public record SchemaMigrator(DynamoDbTable items, Deadline deadline, String limit) {
 
     private static final Duration POLL = Duration.ofMillis(500);
 
@@ -48,23 +50,6 @@ public final class SchemaMigrator {
 
     /** A change of its settings can keep a table in {@code UPDATING} for hours, but the table serves all requests meanwhile. */
     private static final Set<TableStatus> USABLE = Set.of(TableStatus.ACTIVE, TableStatus.UPDATING);
-
-    private final DynamoDbTable items;
-    private final String table;
-    private final Deadline deadline;
-    private final String limit;
-
-    /**
-     * Creates a migrator.
-     *
-     * @param limit how to describe the deadline in an error message
-     */
-    public SchemaMigrator(DynamoDbTable items, Deadline deadline, String limit) {
-        this.items = items;
-        this.table = items.name();
-        this.deadline = deadline;
-        this.limit = limit;
-    }
 
     /** A setting that we enable on every table. The name is shown to the operator. */
     private record Setting(String name, BooleanSupplier done, Runnable apply) {}
@@ -85,7 +70,7 @@ public final class SchemaMigrator {
         List<String> done = new ArrayList<>();
         if (describe().isEmpty()) {
             create();
-            done.add("created table " + table + " in " + items.config().region() + ", billed on demand");
+            done.add("created table " + items.name() + " in " + items.config().region() + ", billed on demand");
         }
         requireLayout(awaitUsable());
         if (version() < TableSchema.SUPPORTED) {
@@ -144,8 +129,8 @@ public final class SchemaMigrator {
         Optional<TableDescription> description = describe();
         if (description.isEmpty() || description.get().tableStatus() == TableStatus.CREATING) {
             String step = description.isEmpty()
-                    ? "create table " + table + " in " + items.config().region()
-                    : "wait for table " + table + " to become active";
+                    ? "create table " + items.name() + " in " + items.config().region()
+                    : "wait for table " + items.name() + " to become active";
             return new SchemaStatus(0, TableSchema.SUPPORTED, List.of(step));
         }
         requireLayout(description.get());
@@ -198,7 +183,7 @@ public final class SchemaMigrator {
     }
 
     private Optional<TableDescription> describe() {
-        return send("describe-table", DescribeTableRequest.builder().tableName(table), (client, request) -> {
+        return send("describe-table", DescribeTableRequest.builder().tableName(items.name()), (client, request) -> {
             try {
                 return Optional.of(client.describeTable(request).table());
             } catch (ResourceNotFoundException e) {
@@ -208,7 +193,7 @@ public final class SchemaMigrator {
     }
 
     private void create() {
-        send("create-table", TableLayout.create(table).toBuilder(), (client, request) -> {
+        send("create-table", TableLayout.create(items.name()).toBuilder(), (client, request) -> {
             try {
                 return client.createTable(request);
             } catch (ResourceInUseException alreadyCreated) {
@@ -229,7 +214,7 @@ public final class SchemaMigrator {
                 String status =
                         description.map(TableDescription::tableStatusAsString).orElse("not there yet");
                 throw new StoreException.Unavailable(
-                        "DynamoDB table " + table + " is " + status + ", and the wait that " + limit
+                        "DynamoDB table " + items.name() + " is " + status + ", and the wait that " + limit
                                 + " allows is over. Run the command again to continue",
                         null);
             }
@@ -237,7 +222,7 @@ public final class SchemaMigrator {
     }
 
     private boolean hasTimeToLive() {
-        var request = DescribeTimeToLiveRequest.builder().tableName(table);
+        var request = DescribeTimeToLiveRequest.builder().tableName(items.name());
         TimeToLiveDescription ttl = describeSetting(
                         "describe-time-to-live", request, DynamoDbClient::describeTimeToLive)
                 .timeToLiveDescription();
@@ -254,13 +239,13 @@ public final class SchemaMigrator {
     }
 
     private void enableTimeToLive() {
-        var request = UpdateTimeToLiveRequest.builder().tableName(table);
+        var request = UpdateTimeToLiveRequest.builder().tableName(items.name());
         request.timeToLiveSpecification(ttl -> ttl.enabled(true).attributeName(ItemKeys.EXPIRES_AT));
         send("update-time-to-live", request, DynamoDbClient::updateTimeToLive);
     }
 
     private boolean hasPointInTimeRecovery() {
-        var request = DescribeContinuousBackupsRequest.builder().tableName(table);
+        var request = DescribeContinuousBackupsRequest.builder().tableName(items.name());
         var backups = describeSetting("describe-continuous-backups", request, DynamoDbClient::describeContinuousBackups)
                 .continuousBackupsDescription();
         var recovery = backups == null ? null : backups.pointInTimeRecoveryDescription();
@@ -268,7 +253,7 @@ public final class SchemaMigrator {
     }
 
     private void enablePointInTimeRecovery() {
-        var request = UpdateContinuousBackupsRequest.builder().tableName(table);
+        var request = UpdateContinuousBackupsRequest.builder().tableName(items.name());
         request.pointInTimeRecoverySpecification(recovery -> recovery.pointInTimeRecoveryEnabled(true));
         send("update-continuous-backups", request, DynamoDbClient::updateContinuousBackups);
     }
@@ -278,7 +263,7 @@ public final class SchemaMigrator {
     }
 
     private void enableDeletionProtection() {
-        var request = UpdateTableRequest.builder().tableName(table).deletionProtectionEnabled(true);
+        var request = UpdateTableRequest.builder().tableName(items.name()).deletionProtectionEnabled(true);
         send("update-table", request, DynamoDbClient::updateTable);
         awaitUsable();
     }
@@ -297,7 +282,7 @@ public final class SchemaMigrator {
 
     /** Only an ARN can name a table of another account. */
     private boolean isNamedByArn() {
-        return table.startsWith("arn:");
+        return items.name().startsWith("arn:");
     }
 
     private Call call(String operation) {

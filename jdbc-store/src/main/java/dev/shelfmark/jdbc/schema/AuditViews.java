@@ -37,7 +37,7 @@ final class AuditViews {
             order by installed_rank desc limit 1""";
 
     private final SchemaName schema;
-    private final String script = readScript();
+    private final String script = readScript(SCRIPT);
 
     AuditViews(SchemaName schema) {
         this.schema = schema;
@@ -88,11 +88,12 @@ final class AuditViews {
         }
     }
 
-    private static String readScript() {
-        try (InputStream script = Objects.requireNonNull(AuditViews.class.getResourceAsStream(SCRIPT), SCRIPT)) {
+    /** Reads a script of this package from the store's jar. */
+    static String readScript(String name) {
+        try (InputStream script = Objects.requireNonNull(AuditViews.class.getResourceAsStream(name), name)) {
             return new String(script.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot read " + SCRIPT, e);
+            throw new UncheckedIOException("cannot read " + name + " in the store's jar", e);
         }
     }
 }

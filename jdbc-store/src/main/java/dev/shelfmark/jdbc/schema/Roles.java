@@ -7,15 +7,10 @@ import dev.shelfmark.jdbc.connection.SchemaName;
 import dev.shelfmark.jdbc.connection.Session;
 import dev.shelfmark.jdbc.connection.SqlErrors;
 import dev.shelfmark.store.StoreException;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -179,12 +174,7 @@ public final class Roles {
 
     /** Returns the script without psql's {@code \set} command, and without its own {@code begin} and {@code commit}. */
     private static String script() {
-        try (InputStream in = Objects.requireNonNull(Roles.class.getResourceAsStream("roles.sql"))) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8)
-                    .replaceAll("(?m)^(\\\\set .*|begin;|commit;)$", "");
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot read roles.sql in the store's jar", e);
-        }
+        return AuditViews.readScript("roles.sql").replaceAll("(?m)^(\\\\set .*|begin;|commit;)$", "");
     }
 
     /** We bypass Jdbi, because its errors would quote the password verifiers. */

@@ -233,10 +233,8 @@ public final class TrialImport implements AutoCloseable {
                         .run(reader(), progress, deleted);
                 return;
             } catch (CommandException e) {
+                e.rethrowUnlessCausedBy(OffsetOutOfRangeException.class);
                 long failedStart = start;
-                if (!(e.getCause() instanceof OffsetOutOfRangeException)) {
-                    throw e;
-                }
                 start = run.topic.describe().partitions().stream()
                         .filter(now -> now.partition() == offsets.partition() && now.start() > failedStart)
                         .findAny()

@@ -35,36 +35,16 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
  * {@link LogStartProtection}, which keep Kafka from deleting too much. {@link ControllerContact} holds back a leader
  * that Kafka may have replaced, and {@link LateReplicas} one that lacks its earlier epochs. Thread-safe.
  */
-public final class BrokerCalls {
-
-    private final MetadataThread metadataThread = new MetadataThread();
-    private final Bridge bridge;
-    private final CatalogueReads reads;
-    private final Announcements announcements;
-    private final DeletionWrites deletions;
-    private final RetentionCycles retention;
-    private final LogStartProtection logStart;
-    private final ControllerContact contact;
-    private final LateReplicas lateReplicas;
-
-    public BrokerCalls(
-            Bridge bridge,
-            CatalogueReads reads,
-            Announcements announcements,
-            DeletionWrites deletions,
-            RetentionCycles retention,
-            LogStartProtection logStart,
-            ControllerContact contact,
-            LateReplicas lateReplicas) {
-        this.bridge = bridge;
-        this.reads = reads;
-        this.announcements = announcements;
-        this.deletions = deletions;
-        this.retention = retention;
-        this.logStart = logStart;
-        this.contact = contact;
-        this.lateReplicas = lateReplicas;
-    }
+public record BrokerCalls(
+        Bridge bridge,
+        CatalogueReads reads,
+        Announcements announcements,
+        DeletionWrites deletions,
+        RetentionCycles retention,
+        LogStartProtection logStart,
+        ControllerContact contact,
+        LateReplicas lateReplicas,
+        MetadataThread metadataThread) {
 
     public CompletableFuture<Void> add(RemoteLogSegmentMetadata segment) {
         String call = "add";

@@ -372,10 +372,8 @@ final class BrokerAcknowledgements {
             run.cancellation.delayedBy("retrying: " + e.getMessage());
             return List.of(new Missing("the store is not responding: " + e.getMessage(), true, e));
         } catch (CommandException e) {
-            if (e.getCause() instanceof RetriableException) {
-                return List.of(new Missing(String.valueOf(e.getMessage()), true, e));
-            }
-            throw e;
+            e.rethrowUnlessCausedBy(RetriableException.class);
+            return List.of(new Missing(String.valueOf(e.getMessage()), true, e));
         }
     }
 

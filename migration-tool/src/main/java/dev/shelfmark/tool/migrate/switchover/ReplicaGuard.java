@@ -81,10 +81,7 @@ public final class ReplicaGuard {
     /** Asks all replicas of the tiered topics. A broker that is declared absent cannot be elected, so it need not answer. */
     private Optional<Obstacle> look() {
         Map<Uuid, TopicInfo> visible = run.kafka.topics();
-        List<String> tiered = visible.values().stream()
-                .filter(TopicInfo::tiered)
-                .map(TopicInfo::name)
-                .toList();
+        List<String> tiered = TopicInfo.tieredNames(visible.values());
         ReplicaSurvey survey = ReplicaSurvey.of(
                 run.kafka, tiered, partition -> !run.options.acceptedLate.contains(partition.toString()), known);
         List<Replica> late = survey.late();

@@ -105,7 +105,8 @@ public final class MonitorCommand extends ToolCommand {
         Rounds rounds = new Rounds(connections, thresholds, interval, log);
         FullChecks full = new FullChecks(connections, thresholds, bucket, rounds, fullCheckInterval, log);
         Probes probes = new Probes(connections, probe, rounds, thresholds.stalledAfter(), log);
-        Metrics metrics = new Metrics(rounds, full, probes, context().clock());
+        Metrics metrics =
+                new Metrics(rounds, full, probes, context().clock(), context().now());
         StandingGroups groups = new StandingGroups(connections, thresholds, rounds, probes, log);
         return new Monitor(connections, rounds, full, probes, groups, metrics, log);
     }

@@ -145,10 +145,8 @@ final class Probes implements Job, AutoCloseable {
     }
 
     private Map<TopicPartition, Target> readTargets(Brokers cluster) {
-        List<String> tiered = cluster.topics(reportedByRounds -> {}).values().stream()
-                .filter(TopicInfo::tiered)
-                .map(TopicInfo::name)
-                .toList();
+        List<String> tiered =
+                TopicInfo.tieredNames(cluster.topics(reportedByRounds -> {}).values());
         Map<TopicPartition, Target> found = new HashMap<>();
         cluster.logs(tiered).forEach((id, partition) -> {
             PartitionKey key = KafkaMapping.key(clusterId, id);

@@ -7,7 +7,6 @@ import dev.shelfmark.tool.storage.bucket.SegmentName;
 import dev.shelfmark.tool.storage.bucket.SpillFile;
 import dev.shelfmark.tool.storage.bucket.StoredSegment;
 import dev.shelfmark.tool.storage.bucket.UnreadableSegmentException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -18,19 +17,10 @@ import java.util.UUID;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
 /** The segments that a listing of the bucket has shown. They are kept in a temporary file, so memory holds those of one partition. */
-final class BucketContents implements AutoCloseable {
+record BucketContents(Bucket bucket, SpillFile<PartitionKey, Entry> entries, Instant listedAt)
+        implements AutoCloseable {
     /** A segment, with the key of any one of its objects. */
     record Entry(UUID segmentId, String key) {}
-
-    private final Bucket bucket;
-    private final Instant listedAt;
-    private final SpillFile<PartitionKey, Entry> entries;
-
-    BucketContents(Bucket bucket, Path workDirectory, Instant now) {
-        this.bucket = bucket;
-        this.listedAt = now;
-        this.entries = new SpillFile<>(workDirectory, Entry.class);
-    }
 
     /** Lists the whole bucket, because the catalogue may no longer know a deleted topic whose objects are left. */
     void list(String clusterId, Runnable step) {
@@ -41,10 +31,6 @@ final class BucketContents implements AutoCloseable {
                     new PartitionKey(clusterId, name.topicId(), name.partition()),
                     new Entry(name.segmentId(), segment.objects().get(0).key()));
         });
-    }
-
-    Bucket bucket() {
-        return bucket;
     }
 
     Set<PartitionKey> partitions() {

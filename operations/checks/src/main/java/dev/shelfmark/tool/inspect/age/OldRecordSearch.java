@@ -7,6 +7,7 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.storage.bucket.Bucket;
 import dev.shelfmark.tool.storage.bucket.BucketOptions;
+import dev.shelfmark.tool.storage.bucket.SpillFile;
 import dev.shelfmark.tool.storage.reader.RemoteStorage;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.ToolContext;
@@ -107,7 +108,10 @@ public final class OldRecordSearch {
             String clusterId, StoredPartitions partitions, BucketOptions bucketOptions, Table<AgeVerdict> table) {
         try (RemoteStorage storage = options.plugin.open();
                 Bucket bucket = bucketOptions.open();
-                BucketContents objects = new BucketContents(bucket, bucketOptions.workDirectory(), context.now())) {
+                BucketContents objects = new BucketContents(
+                        bucket,
+                        new SpillFile<>(bucketOptions.workDirectory(), BucketContents.Entry.class),
+                        context.now())) {
             objects.list(clusterId, step(() -> "listing " + bucket));
             partitions.addFrom(objects, clusterId);
             doubtBucket(clusterId, objects);

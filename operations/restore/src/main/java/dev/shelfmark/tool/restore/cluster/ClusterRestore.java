@@ -17,8 +17,18 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.log.remote.metadata.storage.serialization.RemoteLogMetadataSerde;
 
-/** Plans and carries out the restore of a lost cluster. Nothing is changed until {@link #execute} is called. */
-final class ClusterRestore {
+/**
+ * Plans and carries out the restore of a lost cluster. Nothing is changed until {@link #execute} is called.
+ *
+ * @param earlierCopies the clusters that earlier, unfinished restores have left in the catalogue, which {@link #execute} removes
+ */
+record ClusterRestore(
+        RowTransfer catalogue,
+        ClusterRecord lost,
+        Request request,
+        LostTopics topics,
+        Proposal proposal,
+        List<ClusterRecord> earlierCopies) {
 
     /**
      * The operator's input to a restore.
@@ -35,23 +45,6 @@ final class ClusterRestore {
             List<String> scramUsers,
             Path directory) {}
 
-    private final RowTransfer catalogue;
-    private final ClusterRecord lost;
-    private final Request request;
-    private final LostTopics topics;
-    private final Proposal proposal;
-    private final List<ClusterRecord> earlierCopies;
-
-    private ClusterRestore(
-            RowTransfer catalogue, ClusterRecord lost, Request request, LostTopics topics, Proposal proposal) {
-        this.catalogue = catalogue;
-        this.lost = lost;
-        this.request = request;
-        this.topics = topics;
-        this.proposal = proposal;
-        this.earlierCopies = catalogue.unfinishedCopies(lost.clusterId());
-    }
-
     /**
      * Reads the lost cluster's rows and plans the new cluster.
      *
@@ -67,18 +60,8 @@ final class ClusterRestore {
         Proposal proposal =
                 Planner.propose(lost.clusterId(), topics, request.nodes(), request.choices(), context.now());
         catalogue.requireSoleOwner(proposal.plan(), lost.clusterId());
-        return new ClusterRestore(catalogue, lost, request, topics, proposal);
-    }
-
-    Proposal proposal() {
-        return proposal;
-    }
-
-    /**
-     * Returns the clusters that earlier, unfinished restores have left in the catalogue. {@link #execute} removes them.
-     */
-    List<ClusterRecord> earlierCopies() {
-        return earlierCopies;
+        return new ClusterRestore(
+                catalogue, lost, request, topics, proposal, catalogue.unfinishedCopies(lost.clusterId()));
     }
 
     /**

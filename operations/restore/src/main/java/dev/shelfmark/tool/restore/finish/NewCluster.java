@@ -73,9 +73,7 @@ record NewCluster(KafkaClients kafka, Duration timeout, ProgressDisplay progress
             try {
                 return answer.add(kafka.get(action, request.get()));
             } catch (CommandException e) {
-                if (!(e.getCause() instanceof RetriableException)) {
-                    throw e;
-                }
+                e.rethrowUnlessCausedBy(RetriableException.class);
                 failure.set(e);
                 return false;
             }

@@ -141,9 +141,7 @@ record SavedRecords(NewCluster cluster, Plan plan, String forKafkasTools) {
         try {
             send(topic, List.of(saved), "none");
         } catch (CommandException e) {
-            if (!(e.getCause() instanceof RecordTooLargeException)) {
-                throw e;
-            }
+            e.rethrowUnlessCausedBy(RecordTooLargeException.class);
             // We do not begin with compression, because that makes other records slightly larger.
             send(topic, List.of(saved), "zstd");
         }

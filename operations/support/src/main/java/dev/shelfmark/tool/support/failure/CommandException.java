@@ -4,6 +4,7 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.text.NearestName;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.kafka.common.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
 
@@ -108,5 +109,12 @@ public final class CommandException extends RuntimeException {
         return failure instanceof StoreException.Unavailable
                 || failure instanceof StoreException.OutcomeUnknown
                 || failure.getCause() instanceof RetriableException;
+    }
+
+    /** Throws this exception again, unless its cause is of one of the types that the caller expects. */
+    public void rethrowUnlessCausedBy(Class<?>... expected) {
+        if (Stream.of(expected).noneMatch(type -> type.isInstance(getCause()))) {
+            throw this;
+        }
     }
 }

@@ -212,10 +212,7 @@ public final class KafkaBrokers extends KafkaLeaders implements Brokers {
     }
 
     private Set<TopicIdPartition> tieredPartitions(Predicate<Assignment> wanted) {
-        List<String> tiered = topics().values().stream()
-                .filter(TopicInfo::tiered)
-                .map(TopicInfo::name)
-                .toList();
+        List<String> tiered = TopicInfo.tieredNames(topics().values());
         return Maps.filterValues(replicas.assignments(tiered), wanted::test).entrySet().stream()
                 .map(partition -> new TopicIdPartition(partition.getValue().topicId(), partition.getKey()))
                 .collect(Collectors.toSet());
@@ -244,10 +241,7 @@ public final class KafkaBrokers extends KafkaLeaders implements Brokers {
                         settings.put(
                                 Integer.valueOf(broker.name()), kafka.get("describe the settings of brokers", answer));
                     } catch (CommandException e) {
-                        if (!(e.getCause() instanceof AuthorizationException
-                                || e.getCause() instanceof RetriableException)) {
-                            throw e;
-                        }
+                        e.rethrowUnlessCausedBy(AuthorizationException.class, RetriableException.class);
                     }
                 });
         return settings;
@@ -350,15 +344,11 @@ public final class KafkaBrokers extends KafkaLeaders implements Brokers {
             kafka.get("validate the creation of the topic " + MetadataTopic.NAME, validated);
             return true;
         } catch (CommandException e) {
-            // Brokers check the ACL first, so these errors mean that we are authorised. It does not matter if a policy
-            // rejects our placeholder values.
-            if (e.getCause() instanceof PolicyViolationException || e.getCause() instanceof TopicExistsException) {
-                return true;
-            }
-            if (e.getCause() instanceof TopicAuthorizationException) {
-                return false;
-            }
-            throw e;
+            // Brokers check the ACL first, so the other two errors mean that we are authorised. It does not matter if a
+            // policy rejects our placeholder values.
+            e.rethrowUnlessCausedBy(
+                    PolicyViolationException.class, TopicExistsException.class, TopicAuthorizationException.class);
+            return !(e.getCause() instanceof TopicAuthorizationException);
         }
     }
 

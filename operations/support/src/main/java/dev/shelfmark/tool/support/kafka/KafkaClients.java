@@ -146,10 +146,8 @@ public final class KafkaClients implements AutoCloseable {
         try {
             return Optional.ofNullable(get(action, answer));
         } catch (CommandException e) {
-            if (expected.isInstance(e.getCause())) {
-                return Optional.empty();
-            }
-            throw e;
+            e.rethrowUnlessCausedBy(expected);
+            return Optional.empty();
         }
     }
 
@@ -270,10 +268,7 @@ public final class KafkaClients implements AutoCloseable {
                         getUnless(UnknownTopicOrPartitionException.class, action + " " + topic, answer)
                                 .ifPresent(found -> answers.put(topic, found));
                     } catch (CommandException e) {
-                        if (!(e.getCause() instanceof TopicAuthorizationException
-                                || e.getCause() instanceof InvalidTopicException)) {
-                            throw e;
-                        }
+                        e.rethrowUnlessCausedBy(TopicAuthorizationException.class, InvalidTopicException.class);
                         unknown.remove(topic);
                         denied.accept(topic, e);
                     }

@@ -91,9 +91,7 @@ public record KafkaGroups(KafkaClients kafka) implements Groups {
                         groups.add(new Group(group.groupId(), isShareGroup(group), hasMembers(group), offsets));
                     }
                 } catch (CommandException e) {
-                    if (!(e.getCause() instanceof GroupAuthorizationException)) {
-                        throw e;
-                    }
+                    e.rethrowUnlessCausedBy(GroupAuthorizationException.class);
                     hidden.add(group.groupId());
                 }
             });
@@ -198,10 +196,8 @@ public record KafkaGroups(KafkaClients kafka) implements Groups {
             kafka.get("move the group " + group.id() + ", which needs Read on the group and its topics", answer);
             return true;
         } catch (CommandException e) {
-            if (e.getCause() instanceof UnknownMemberIdException || e.getCause() instanceof GroupNotEmptyException) {
-                return false;
-            }
-            throw e;
+            e.rethrowUnlessCausedBy(UnknownMemberIdException.class, GroupNotEmptyException.class);
+            return false;
         }
     }
 

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.function.Function;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeLogDirsOptions;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -22,36 +21,25 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Implements {@link Reassigner} with Kafka's admin client. */
-final class KafkaReassigner implements Reassigner {
+record KafkaReassigner(KafkaClients kafka) implements Reassigner {
 
     private static final int ONE_BROKER_TIMEOUT_MS = 5_000;
-
-    private final KafkaClients kafka;
-    private final Admin admin;
-
-    KafkaReassigner(KafkaClients kafka) {
-        this.kafka = kafka;
-        this.admin = kafka.admin();
-    }
 
     @Override
     public Map<TopicPartition, Reassignment> reassignments() {
         return Maps.transformValues(
                 kafka.get(
                         "list the reassignments",
-                        admin.listPartitionReassignments().reassignments()),
+                        kafka.admin().listPartitionReassignments().reassignments()),
                 each -> new Reassignment(Set.copyOf(each.addingReplicas()), Set.copyOf(each.removingReplicas())));
     }
 
     @Override
     public Map<Integer, Boolean> cordons() {
-        List<Integer> running = kafka
-                .get("list the brokers", admin.describeCluster().nodes())
-                .stream()
-                .map(Node::id)
-                .toList();
+        List<Integer> running = kafka.runningBrokers().stream().map(Node::id).toList();
         Map<Integer, Boolean> cordons = new HashMap<>();
-        admin.describeLogDirs(running, new DescribeLogDirsOptions().timeoutMs(ONE_BROKER_TIMEOUT_MS))
+        kafka.admin()
+                .describeLogDirs(running, new DescribeLogDirsOptions().timeoutMs(ONE_BROKER_TIMEOUT_MS))
                 .descriptions()
                 .forEach((broker, answer) -> kafka.getUnless(
                                 RetriableException.class, "describe log directories", answer)
@@ -67,7 +55,8 @@ final class KafkaReassigner implements Reassigner {
         return change(
                 "reassign partitions",
                 replicas.keySet(),
-                batch -> admin.alterPartitionReassignments(Maps.toMap(
+                batch -> kafka.admin()
+                        .alterPartitionReassignments(Maps.toMap(
                                 batch, partition -> Optional.of(new NewPartitionReassignment(replicas.get(partition)))))
                         .values()::get);
     }
@@ -77,7 +66,8 @@ final class KafkaReassigner implements Reassigner {
         return change(
                 "cancel a reassignment",
                 Set.of(partition),
-                batch -> admin.alterPartitionReassignments(Map.of(partition, Optional.empty()))
+                batch -> kafka.admin()
+                        .alterPartitionReassignments(Map.of(partition, Optional.empty()))
                         .values()::get);
     }
 
@@ -88,7 +78,8 @@ final class KafkaReassigner implements Reassigner {
             kafka
                     .get(
                             action,
-                            admin.electLeaders(ElectionType.PREFERRED, Set.copyOf(batch))
+                            kafka.admin()
+                                    .electLeaders(ElectionType.PREFERRED, Set.copyOf(batch))
                                     .partitions())
                     .values()
                     .stream()
@@ -108,7 +99,7 @@ final class KafkaReassigner implements Reassigner {
         kafka.getUnless(
                         GroupIdNotFoundException.class,
                         "fetch the offsets of the group " + GROUP,
-                        admin.listConsumerGroupOffsets(GROUP).partitionsToOffsetAndMetadata())
+                        kafka.admin().listConsumerGroupOffsets(GROUP).partitionsToOffsetAndMetadata())
                 .ifPresent(offsets -> Maps.filterValues(offsets, Objects::nonNull)
                         .forEach((partition, offset) -> notes.put(partition, offset.metadata())));
         return notes;
@@ -120,11 +111,13 @@ final class KafkaReassigner implements Reassigner {
         return change(
                 "commit offsets of the group " + GROUP,
                 notes.keySet(),
-                batch -> admin.alterConsumerGroupOffsets(
-                                GROUP,
-                                Maps.toMap(
-                                        batch,
-                                        partition -> new OffsetAndMetadata(Long.MAX_VALUE, notes.get(partition))))
+                batch -> kafka.admin()
+                                .alterConsumerGroupOffsets(
+                                        GROUP,
+                                        Maps.toMap(
+                                                batch,
+                                                partition ->
+                                                        new OffsetAndMetadata(Long.MAX_VALUE, notes.get(partition))))
                         ::partitionResult);
     }
 
@@ -133,7 +126,7 @@ final class KafkaReassigner implements Reassigner {
         change(
                 "remove offsets of the group " + GROUP,
                 partitions,
-                batch -> admin.deleteConsumerGroupOffsets(GROUP, batch)::partitionResult);
+                batch -> kafka.admin().deleteConsumerGroupOffsets(GROUP, batch)::partitionResult);
     }
 
     /** A request about several partitions, which returns the answer for each. */

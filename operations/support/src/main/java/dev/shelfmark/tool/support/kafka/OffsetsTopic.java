@@ -33,10 +33,8 @@ public record OffsetsTopic(boolean isHidden, List<TopicPartition> partitions, Se
                     found.isEmpty() ? List.of() : KafkaClients.partitions(found.get(0)),
                     KafkaClients.led(found));
         } catch (CommandException e) {
-            if (e.getCause() instanceof TopicAuthorizationException) {
-                return new OffsetsTopic(true, List.of(), Set.of());
-            }
-            throw e;
+            e.rethrowUnlessCausedBy(TopicAuthorizationException.class);
+            return new OffsetsTopic(true, List.of(), Set.of());
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.shelfmark.tool.support.kafka;
 
+import java.util.Collection;
+import java.util.List;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.TopicConfig;
@@ -22,6 +24,11 @@ public record TopicInfo(String name, Config config) {
     /** Returns whether leaders upload the topic's closed segments. */
     public boolean uploadsEnabled() {
         return tiered() && !copyDisabled();
+    }
+
+    /** Returns the names of those of these topics that are tiered. */
+    public static List<String> tieredNames(Collection<TopicInfo> topics) {
+        return topics.stream().filter(TopicInfo::tiered).map(TopicInfo::name).toList();
     }
 
     /** Returns whether a replica that is out of sync may become the leader. */
