@@ -214,10 +214,13 @@ final class Cure {
         stop(Setback.failedJoin(partition, failed.get(0)));
     }
 
-    private void finish(List<PartitionReplicas> cured) {
-        List<TopicPartition> names = cured.stream().map(PartitionReplicas::name).toList();
-        partitions.forget(names);
-        names.forEach(unfinished::remove);
+    private void finish(List<PartitionReplicas> whole) {
+        stopRefused(
+                partitions.forget(whole.stream().map(PartitionReplicas::name).toList()));
+        List<PartitionReplicas> cured = whole.stream()
+                .filter(each -> unfinished.containsKey(each.name()))
+                .toList();
+        cured.forEach(partition -> unfinished.remove(partition.name()));
         progress.announce(CureStep.NOTHING, cured);
     }
 

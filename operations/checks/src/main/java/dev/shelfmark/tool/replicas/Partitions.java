@@ -156,10 +156,11 @@ final class Partitions {
         return last == null || last.shownBy().passed() || last.replicas().equals(look.replicas());
     }
 
-    void forget(Collection<TopicPartition> partitions) {
+    Map<TopicPartition, String> forget(Collection<TopicPartition> partitions) {
         Set<TopicPartition> stored =
                 partitions.stream().filter(saved::containsKey).collect(Collectors.toSet());
-        reassigner.removeNotes(stored);
-        saved.keySet().removeAll(stored);
+        Map<TopicPartition, String> refusals = reassigner.removeNotes(stored);
+        saved.keySet().removeIf(partition -> stored.contains(partition) && !refusals.containsKey(partition));
+        return refusals;
     }
 }

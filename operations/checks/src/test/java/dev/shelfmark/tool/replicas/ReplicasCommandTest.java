@@ -622,6 +622,25 @@ final class ReplicasCommandTest {
         assertThat(replicasOf(ORDERS)).containsExactly(1, 3);
     }
 
+    @Test
+    void aPartitionWhoseSavedAssignmentCannotBeRemovedIsNotCalledCured() {
+        replicas.makeLate(ORDERS, 2);
+        kafka.onChange = () -> {
+            if (isWhole(2) && replicasOf(ORDERS).equals(List.of(2, 1, 3))) {
+                kafka.unreadable.add("orders");
+            }
+        };
+
+        assertThat(cure().exits(1).err())
+                .contains("cannot cure orders-0: not authorized")
+                .doesNotContain("cured orders-0");
+
+        kafka.onChange = () -> {};
+        kafka.unreadable.clear();
+        cure().exits(0);
+        assertThat(kafka.notes).isEmpty();
+    }
+
     /** A new replica that stalled would have to be cancelled, and could not be added again while another is late. */
     @Test
     void theAdviceForABrokerThatIsGoneAddsNoReplicaWhileOneIsLate() {

@@ -23,8 +23,6 @@ import org.apache.kafka.common.protocol.Errors;
 /** Implements {@link Reassigner} with Kafka's admin client. */
 record KafkaReassigner(KafkaClients kafka) implements Reassigner {
 
-    private static final int ONE_BROKER_TIMEOUT_MS = 5_000;
-
     @Override
     public Map<TopicPartition, Reassignment> reassignments() {
         return Maps.transformValues(
@@ -38,8 +36,10 @@ record KafkaReassigner(KafkaClients kafka) implements Reassigner {
     public Map<Integer, Boolean> cordons() {
         List<Integer> running = kafka.runningBrokers().stream().map(Node::id).toList();
         Map<Integer, Boolean> cordons = new HashMap<>();
+        var options = new DescribeLogDirsOptions()
+                .timeoutMs((int) kafka.requestTimeout().toMillis());
         kafka.admin()
-                .describeLogDirs(running, new DescribeLogDirsOptions().timeoutMs(ONE_BROKER_TIMEOUT_MS))
+                .describeLogDirs(running, options)
                 .descriptions()
                 .forEach((broker, answer) -> kafka.getUnless(
                                 RetriableException.class, "describe log directories", answer)
@@ -122,8 +122,8 @@ record KafkaReassigner(KafkaClients kafka) implements Reassigner {
     }
 
     @Override
-    public void removeNotes(Set<TopicPartition> partitions) {
-        change(
+    public Map<TopicPartition, String> removeNotes(Set<TopicPartition> partitions) {
+        return change(
                 "remove offsets of the group " + GROUP,
                 partitions,
                 batch -> kafka.admin().deleteConsumerGroupOffsets(GROUP, batch)::partitionResult);

@@ -42,5 +42,5 @@ public interface Reassigner {
 
     Map<TopicPartition, String> putNotes(Map<TopicPartition, String> notes);
 
-    void removeNotes(Set<TopicPartition> partitions);
+    Map<TopicPartition, String> removeNotes(Set<TopicPartition> partitions);
 }

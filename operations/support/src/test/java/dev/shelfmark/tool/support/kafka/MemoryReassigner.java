@@ -33,7 +33,7 @@ public final class MemoryReassigner implements Reassigner {
     /** Kafka 3.9 has no eligible leader replicas, and finishes a reassignment only when all its replicas are in sync. */
     public boolean isKafka39;
 
-    /** The topics whose offsets this login may not commit. */
+    /** The topics whose offsets this login may neither commit nor remove. */
     public final Set<String> unreadable = new HashSet<>();
 
     private final MemoryReplicas replicas;
@@ -295,10 +295,16 @@ public final class MemoryReassigner implements Reassigner {
     }
 
     @Override
-    public void removeNotes(Set<TopicPartition> partitions) {
-        partitions.forEach(partition -> {
-            notes.remove(partition);
-            onChange.run();
-        });
+    public Map<TopicPartition, String> removeNotes(Set<TopicPartition> partitions) {
+        Map<TopicPartition, String> refusals = new HashMap<>();
+        for (TopicPartition partition : partitions) {
+            if (unreadable.contains(partition.topic())) {
+                refusals.put(partition, "not authorized");
+            } else {
+                notes.remove(partition);
+                onChange.run();
+            }
+        }
+        return refusals;
     }
 }
