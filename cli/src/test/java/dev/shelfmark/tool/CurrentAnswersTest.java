@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.UUID;
 import org.apache.kafka.common.TopicIdPartition;
 import org.junit.jupiter.api.Test;
@@ -49,7 +50,17 @@ final class CurrentAnswersTest {
         List.of(imported, later)
                 .forEach(row -> shell.brokers.report(id, row, COPY_SEGMENT_STARTED, COPY_SEGMENT_FINISHED));
         shell.brokers.putLog(
-                id, new PartitionLog(id.topicPartition(), MemoryBrokers.tiered("orders"), 1, 0, 2, 4, 4, 100, 3_000));
+                id,
+                new PartitionLog(
+                        id.topicPartition(),
+                        MemoryBrokers.tiered("orders"),
+                        1,
+                        0,
+                        2,
+                        4,
+                        4,
+                        OptionalLong.of(100),
+                        3_000));
         shell.brokers.latestTiered.put(id.topicPartition(), 1L);
         shell.registered(OTHER);
         new AuditFixture(shell.store(), new PartitionKey(OTHER, new UUID(9, 9), 0), "orders")

@@ -29,6 +29,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.TopicIdPartition;
@@ -79,7 +80,8 @@ final class AccidentsTest extends TieredCluster {
         shell.logStart(TOPIC, 7, start, 2);
         TopicInfo topic = MemoryBrokers.tiered(TOPIC, settings);
         shell.brokers.logs.put(
-                partition, new PartitionLog(partition.topicPartition(), topic, 3, start, 100, 300, 300, 0, -1));
+                partition,
+                new PartitionLog(partition.topicPartition(), topic, 3, start, 100, 300, 300, OptionalLong.of(0), -1));
     }
 
     /** Returns the kinds that {@code check} reports, after making sure that the managers, {@code assess} and {@code explain} agree. */
@@ -320,7 +322,15 @@ final class AccidentsTest extends TieredCluster {
         shell.brokers.logs.put(
                 partition,
                 new PartitionLog(
-                        partition.topicPartition(), MemoryBrokers.tiered(TOPIC), 3, 0, 100, 100, 9_000, -1, 0));
+                        partition.topicPartition(),
+                        MemoryBrokers.tiered(TOPIC),
+                        3,
+                        0,
+                        100,
+                        100,
+                        9_000,
+                        OptionalLong.empty(),
+                        0));
 
         assertThat(kinds()).containsExactly("NOT_EXAMINED");
     }
@@ -385,7 +395,9 @@ final class AccidentsTest extends TieredCluster {
         tier(200);
         localStart(300);
         shell.brokers.logs.computeIfPresent(
-                partition, (id, log) -> new PartitionLog(log.partition(), log.topic(), 3, 0, 300, 300, 300, 0, -1));
+                partition,
+                (id, log) ->
+                        new PartitionLog(log.partition(), log.topic(), 3, 0, 300, 300, 300, OptionalLong.of(0), -1));
         Path report = directory.resolve("report.html");
 
         shell.configure("bucket=" + directory.resolve("missing"));

@@ -32,6 +32,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -96,7 +97,7 @@ final class StandstillTest extends TieredCluster {
         TopicPartition partition = new TopicPartition(TOPIC, 7);
         shell.brokers.logs.put(
                 new TopicIdPartition(KafkaMapping.uuid(orders.key().topicId()), partition),
-                new PartitionLog(partition, MemoryBrokers.tiered(TOPIC), 1, 0, 100, 110, 110, 100, 0));
+                new PartitionLog(partition, MemoryBrokers.tiered(TOPIC), 1, 0, 100, 110, 110, OptionalLong.of(100), 0));
     }
 
     static Stream<Way> ways() {

@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
@@ -173,7 +174,17 @@ final class ExplainWithoutStoreTest {
                         .toArray(String[]::new));
         shell.brokers.topics.put(ORDERS.topicId(), topic);
         shell.brokers.putLog(
-                ORDERS, new PartitionLog(ORDERS.topicPartition(), topic, 1, 0, localStart, 310, 310, bytes, NOW));
+                ORDERS,
+                new PartitionLog(
+                        ORDERS.topicPartition(),
+                        topic,
+                        1,
+                        0,
+                        localStart,
+                        310,
+                        310,
+                        bytes < 0 ? OptionalLong.empty() : OptionalLong.of(bytes),
+                        NOW));
     }
 
     /** Reports the start of an upload of 100 offsets, and then these states. */

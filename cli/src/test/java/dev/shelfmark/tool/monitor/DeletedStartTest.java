@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -172,7 +173,8 @@ final class DeletedStartTest extends WatchedTopic {
     void aLeaderThatMissesARequestIsStillReported(int missedRequest, int leader) {
         deleteTwoOfTenSegments();
         PartitionLog log = Objects.requireNonNull(shell.brokers.logs.get(partition.id));
-        PartitionLog silent = new PartitionLog(log.partition(), log.topic(), leader, -1, -1, -1, -1, -1, -1);
+        PartitionLog silent =
+                new PartitionLog(log.partition(), log.topic(), leader, -1, -1, -1, -1, OptionalLong.empty(), -1);
         AtomicInteger requests = new AtomicInteger();
         shell.brokers.onLogs =
                 () -> shell.brokers.logs.put(partition.id, requests.incrementAndGet() == missedRequest ? silent : log);

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -398,7 +399,8 @@ final class MonitorCommandTest extends WatchedTopic {
         Partition gone = new Partition("payments", 0, 4);
         gone.tier(1);
         PartitionLog log = Objects.requireNonNull(shell.brokers.logs.get(gone.id));
-        shell.brokers.logs.put(gone.id, new PartitionLog(log.partition(), log.topic(), 4, -1, -1, -1, -1, -1, -1));
+        shell.brokers.logs.put(
+                gone.id, new PartitionLog(log.partition(), log.topic(), 4, -1, -1, -1, -1, OptionalLong.empty(), -1));
         shell.brokers.onLogs = () -> shell.brokers.topics.remove(gone.id.topicId());
 
         assertThat(kindsOf(Manager.SHELFMARK, "check --quick")).isEmpty();

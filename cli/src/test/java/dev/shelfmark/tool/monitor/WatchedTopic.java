@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -101,7 +102,8 @@ abstract class WatchedTopic extends TieredCluster {
             for (int other = 0; other < MemoryBrokers.LED_PARTITIONS; other++) {
                 TopicIdPartition empty = new TopicIdPartition(id.topicId(), other, name);
                 shell.brokers.logs.putIfAbsent(
-                        empty, new PartitionLog(empty.topicPartition(), topic, leader, 0, 0, 0, 0, 0, -1));
+                        empty,
+                        new PartitionLog(empty.topicPartition(), topic, leader, 0, 0, 0, 0, OptionalLong.of(0), -1));
             }
             publish();
         }
@@ -208,7 +210,7 @@ abstract class WatchedTopic extends TieredCluster {
                             localStart,
                             stable < 0 ? end : stable,
                             end,
-                            waitingBytes + (tieredEnd - localStart) / 100 * SEGMENT,
+                            OptionalLong.of(waitingBytes + (tieredEnd - localStart) / 100 * SEGMENT),
                             newestMs));
         }
     }

@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -368,7 +369,7 @@ final class PartitionRepairTest extends TieredCluster {
         TopicPartition partition = new TopicPartition(TOPIC, 7);
         shell.brokers.putLog(
                 new TopicIdPartition(KafkaMapping.uuid(orders.key().topicId()), partition),
-                new PartitionLog(partition, MemoryBrokers.tiered(TOPIC), 1, 0, 200, 210, 210, 100, 0));
+                new PartitionLog(partition, MemoryBrokers.tiered(TOPIC), 1, 0, 200, 210, 210, OptionalLong.of(100), 0));
         String explain = "explain orders --output json" + BROKERS;
         assertThat(shell.runConfigured(explain).values("kind")).contains("GAP");
 

@@ -26,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicIdPartition;
 import org.junit.jupiter.api.AutoClose;
@@ -84,7 +85,8 @@ final class UntidyHistoryTest extends TieredCluster {
         TopicIdPartition id = new TopicIdPartition(partition.topicId(), number, TOPIC);
         shell.brokers.localStarts.put(id, localStart);
         shell.brokers.latestTiered.put(id.topicPartition(), latestTiered);
-        shell.brokers.logs.put(id, new PartitionLog(id.topicPartition(), topic, 1, 0, localStart, 900, 900, -1, -1));
+        shell.brokers.logs.put(
+                id, new PartitionLog(id.topicPartition(), topic, 1, 0, localStart, 900, 900, OptionalLong.empty(), -1));
     }
 
     private void nameTheBucket() throws IOException {
@@ -256,7 +258,8 @@ final class UntidyHistoryTest extends TieredCluster {
         TopicInfo topic = configure();
         leaderHas(7, 0, 99, topic);
         shell.brokers.logs.put(
-                partition, new PartitionLog(partition.topicPartition(), topic, 1, 0, 0, 900, 900, 1000, -1));
+                partition,
+                new PartitionLog(partition.topicPartition(), topic, 1, 0, 0, 900, 900, OptionalLong.of(1000), -1));
         shell.brokers.replicas = List.of(1, 2);
         shell.brokers.replicaSizes.put(
                 partition.topicPartition(), follower < 0 ? Map.of(1, 1000L) : Map.of(1, 1000L, 2, follower));

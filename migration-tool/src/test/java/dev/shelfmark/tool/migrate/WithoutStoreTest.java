@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalLong;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.junit.jupiter.api.Test;
@@ -55,7 +56,9 @@ final class WithoutStoreTest extends MigratingCluster {
         for (TopicIdPartition partition : history.partitions()) {
             TopicInfo topic = MemoryBrokers.tiered(partition.topic());
             shell.brokers.logs.put(
-                    partition, new PartitionLog(partition.topicPartition(), topic, 1, 0, 0, 1000, 1000, 1 << 20, 0));
+                    partition,
+                    new PartitionLog(
+                            partition.topicPartition(), topic, 1, 0, 0, 1000, 1000, OptionalLong.of(1 << 20), 0));
         }
         // Without the remedies, which differ on purpose.
         String check =

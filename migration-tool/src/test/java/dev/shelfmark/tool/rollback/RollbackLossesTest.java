@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -73,7 +74,17 @@ class RollbackLossesTest extends MigratingCluster {
         var topic = MemoryBrokers.tiered("orders", "retention.bytes=" + bytes, "segment.bytes=100");
         shell.brokers.topics.put(orders.topicId(), topic);
         shell.brokers.logs.put(
-                orders, new PartitionLog(orders.topicPartition(), topic, 1, 0, 900, 905, 905, onDisk, -1));
+                orders,
+                new PartitionLog(
+                        orders.topicPartition(),
+                        topic,
+                        1,
+                        0,
+                        900,
+                        905,
+                        905,
+                        onDisk < 0 ? OptionalLong.empty() : OptionalLong.of(onDisk),
+                        -1));
     }
 
     private SegmentRecord tier(long start, long end) {

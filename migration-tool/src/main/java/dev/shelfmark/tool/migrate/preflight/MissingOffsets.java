@@ -246,7 +246,7 @@ public final class MissingOffsets {
             List<Integer> assigned = assignment == null ? List.of() : assignment.replicas();
             // A replica that is out of sync or does not answer has no size, and may have anything.
             long asLarge = sizes.getOrDefault(log.partition(), Map.of()).values().stream()
-                    .filter(size -> log.bytes() >= 0 && size >= log.bytes())
+                    .filter(size -> size >= log.bytes().orElse(Long.MAX_VALUE))
                     .count();
             return assigned.size() == 1 || (!assigned.isEmpty() && asLarge >= assigned.size());
         });

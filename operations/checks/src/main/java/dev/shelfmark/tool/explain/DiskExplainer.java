@@ -31,7 +31,7 @@ record DiskExplainer(PartitionFacts partition, PartitionLog log, Instant now) {
         long bytes = topic.localRetentionBytes();
         String tiered = "offsets " + oldest.startOffset() + " to " + oldest.endOffset() + " are tiered, and ";
         boolean tooOld = ms >= 0 && now.toEpochMilli() - oldest.maxTimestampMs() > ms;
-        boolean tooLarge = bytes >= 0 && log.bytes() - oldest.sizeInBytes() >= bytes;
+        boolean tooLarge = bytes >= 0 && log.bytes().orElse(0) - oldest.sizeInBytes() >= bytes;
         if (tooOld || tooLarge) {
             if (partition.latestTiered() >= 0 && partition.latestTiered() < oldest.endOffset()) {
                 String missed = "the leader does not know of that upload yet. If it has missed the upload, the"

@@ -46,7 +46,7 @@ final class TopicSizes {
         if (log == null || partition.uploads().waitingBytes() < 0) {
             unknownLocalSizes++;
         } else {
-            localBytes += log.bytes();
+            localBytes += log.bytes().orElseThrow();
             waitingBytes += partition.uploads().waitingBytes();
         }
     }

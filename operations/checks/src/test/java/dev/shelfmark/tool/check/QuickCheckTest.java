@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.LongStream;
@@ -64,7 +65,16 @@ final class QuickCheckTest {
         shell.brokers.timestamps.put(PARTITION, new TreeSet<>(List.of(waitingMs)));
         shell.brokers.logs.put(
                 new TopicIdPartition(KafkaMapping.uuid(orders.key().topicId()), PARTITION),
-                new PartitionLog(PARTITION, settings, 1, start, localStart, 10_200, 10_200, bytes, waitingMs));
+                new PartitionLog(
+                        PARTITION,
+                        settings,
+                        1,
+                        start,
+                        localStart,
+                        10_200,
+                        10_200,
+                        bytes < 0 ? OptionalLong.empty() : OptionalLong.of(bytes),
+                        waitingMs));
     }
 
     private void tier(long first, long last) {
@@ -104,8 +114,8 @@ final class QuickCheckTest {
                 new PartitionLog(PARTITION, log.topic(), 1, 0, 0, 10_050, 10_050, log.bytes(), log.newestMs()));
         assertThat(check("--quick").exits(0).err()).contains("no findings: 1 partition, 9 segments");
 
-        shell.brokers.logs.replaceAll((partition, log) ->
-                new PartitionLog(PARTITION, log.topic(), 1, 0, 0, 10_500, 10_500, 105 * SEGMENT_BYTES, log.newestMs()));
+        shell.brokers.logs.replaceAll((partition, log) -> new PartitionLog(
+                PARTITION, log.topic(), 1, 0, 0, 10_500, 10_500, OptionalLong.of(105 * SEGMENT_BYTES), log.newestMs()));
 
         assertThat(check("--quick").exits(0).err())
                 .contains("1 partition, 100 segments", "closed segments are waiting for their upload");

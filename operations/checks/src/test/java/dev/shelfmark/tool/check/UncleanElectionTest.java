@@ -12,6 +12,7 @@ import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.TopicIdPartition;
@@ -104,7 +105,9 @@ final class UncleanElectionTest extends TieredCluster {
         TopicIdPartition id =
                 new TopicIdPartition(KafkaMapping.uuid(orders.key().topicId()), 7, TOPIC);
         shell.brokers.logs.put(
-                id, new PartitionLog(id.topicPartition(), MemoryBrokers.tiered(TOPIC), 1, 0, 200, 700, 700, 1, -1));
+                id,
+                new PartitionLog(
+                        id.topicPartition(), MemoryBrokers.tiered(TOPIC), 1, 0, 200, 700, 700, OptionalLong.of(1), -1));
 
         assertThat(shell.runConfigured("explain orders" + BROKERS).out())
                 .containsIgnoringWhitespaces("in 3 segments", "the segment is abandoned, because an unclean election");

@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.UUID;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
@@ -562,7 +563,8 @@ final class CleanCommandTest extends TieredCluster {
         TopicInfo topic = retain("retention.bytes=10000");
         TopicIdPartition id =
                 new TopicIdPartition(KafkaMapping.uuid(orders.key().topicId()), 7, TOPIC);
-        shell.brokers.logs.put(id, new PartitionLog(id.topicPartition(), topic, 1, 100, 300, 310, 310, 1000, -1));
+        shell.brokers.logs.put(
+                id, new PartitionLog(id.topicPartition(), topic, 1, 100, 300, 310, 310, OptionalLong.of(1000), -1));
 
         planAndApply("");
 

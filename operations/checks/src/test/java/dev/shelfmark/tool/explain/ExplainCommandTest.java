@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.TopicIdPartition;
@@ -234,7 +235,16 @@ final class ExplainCommandTest {
         TopicPartition partition = new TopicPartition("orders", number);
         shell.brokers.putLog(
                 new TopicIdPartition(KafkaMapping.uuid(orders.key().topicId()), partition),
-                new PartitionLog(partition, topic, 1, 0, 200, stableOffset, 310, localBytes, newestMs));
+                new PartitionLog(
+                        partition,
+                        topic,
+                        1,
+                        0,
+                        200,
+                        stableOffset,
+                        310,
+                        localBytes < 0 ? OptionalLong.empty() : OptionalLong.of(localBytes),
+                        newestMs));
         shell.brokers.timestamps.put(partition, new TreeSet<>(Set.of(NOW - 4 * DAY, NOW)));
     }
 }

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
@@ -55,7 +56,7 @@ final class LookupWithBrokersTest {
                         localStart,
                         end,
                         end,
-                        1,
+                        OptionalLong.of(1),
                         Shell.NOW.toEpochMilli()));
         shell.localStart(of.key().topicId(), of.topic(), 0, localStart);
         shell.logStart(of.topic(), 0, start, 0);

@@ -20,6 +20,7 @@ import dev.shelfmark.tool.support.kafka.ReadProbe;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalLong;
 import org.apache.kafka.common.TopicIdPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,7 +53,16 @@ final class CopyProbeTest extends TieredCluster {
                 new TopicIdPartition(KafkaMapping.uuid(orders.key().topicId()), partition, TOPIC);
         shell.brokers.putLog(
                 id,
-                new PartitionLog(id.topicPartition(), MemoryBrokers.tiered(TOPIC), 1, 0, localStart, 210, 210, 100, 0));
+                new PartitionLog(
+                        id.topicPartition(),
+                        MemoryBrokers.tiered(TOPIC),
+                        1,
+                        0,
+                        localStart,
+                        210,
+                        210,
+                        OptionalLong.of(100),
+                        0));
     }
 
     private void acknowledge() {

@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
@@ -285,7 +286,16 @@ final class ModelCluster {
         brokers.leader = leader;
         brokers.putLog(
                 new TopicIdPartition(KafkaMapping.uuid(KEY.topicId()), partition),
-                new PartitionLog(partition, topic, leader, log.start, log.localStart, log.end(), log.end(), bytes, -1));
+                new PartitionLog(
+                        partition,
+                        topic,
+                        leader,
+                        log.start,
+                        log.localStart,
+                        log.end(),
+                        log.end(),
+                        OptionalLong.of(bytes),
+                        -1));
         brokers.logRanges.put(partition, new LogRange(log.start, log.epochAt(log.start), log.end()));
         brokers.latestTiered.put(partition, log.firstUntiered - 1L);
         IntStream.range(0, log.epoch).forEach(epoch -> brokers.epochEnds.put(epoch, (long) log.endOfEpoch(epoch)));

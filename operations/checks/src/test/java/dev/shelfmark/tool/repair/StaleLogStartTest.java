@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.UUID;
 import org.apache.kafka.common.TopicIdPartition;
 import org.junit.jupiter.api.Test;
@@ -43,7 +44,8 @@ final class StaleLogStartTest extends TieredCluster {
         TopicIdPartition id =
                 new TopicIdPartition(KafkaMapping.uuid(orders.key().topicId()), 7, TOPIC);
         shell.brokers.topics.put(id.topicId(), topic);
-        shell.brokers.logs.put(id, new PartitionLog(id.topicPartition(), topic, 1, 0, 30, 40, 40, LOCAL_BYTES, -1));
+        shell.brokers.logs.put(
+                id, new PartitionLog(id.topicPartition(), topic, 1, 0, 30, 40, 40, OptionalLong.of(LOCAL_BYTES), -1));
     }
 
     /** Gives a segment a finished row, and returns it with its versions. */

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.apache.kafka.common.TopicIdPartition;
@@ -127,7 +128,8 @@ final class ReportCommandTest {
         shell.logEnd("stuck", 0, 900);
         shell.brokers.logs.put(
                 new TopicIdPartition(KafkaMapping.uuid(id), stuck),
-                new PartitionLog(stuck, MemoryBrokers.tiered("stuck"), 1, 0, 0, 900, 900, 9L << 30, 0));
+                new PartitionLog(
+                        stuck, MemoryBrokers.tiered("stuck"), 1, 0, 0, 900, 900, OptionalLong.of(9L << 30), 0));
         new AuditFixture(shell.store(), new PartitionKey(Shell.CLUSTER, id, 0), "stuck")
                 .put(AuditFixture.segment(
                         SegmentState.COPY_SEGMENT_STARTED, 0, 99, Map.of(0, 0L), Duration.ofHours(1)));

@@ -104,7 +104,7 @@ final class OutcomeCheck {
                 observations.earlier(key, log.topic().name()).uploads().firstWaiting();
         return first == null || first.offset() != waitingOffset || first.logBytes() < 0
                 ? 0
-                : log.bytes() - first.logBytes();
+                : log.bytes().orElse(first.logBytes()) - first.logBytes();
     }
 
     /**

@@ -209,7 +209,8 @@ final class SnapshotReader {
     private long estimateWaitingBytes(PartitionKey key, PartitionLog log, TieredOffsets tiered) {
         double share = (double) (log.end() - tiered.end()) / Math.max(1, log.end() - log.localStart());
         return Math.max(
-                (long) (log.bytes() * share), outcomes == null ? 0 : outcomes.growthSince(key, log, tiered.end()));
+                (long) (log.bytes().orElse(0) * share),
+                outcomes == null ? 0 : outcomes.growthSince(key, log, tiered.end()));
     }
 
     private CatalogueMode modeOf(PartitionKey key) {

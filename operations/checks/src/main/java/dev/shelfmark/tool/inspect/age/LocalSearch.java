@@ -83,7 +83,7 @@ final class LocalSearch {
         long start = log.start();
         return start > 0
                 && log.localStart() <= start
-                && log.bytes() != 0
+                && log.bytes().orElse(Long.MAX_VALUE) != 0
                 && !remote.hasRead(start, start + 1)
                 && !remote.hasEndedBefore(start);
     }

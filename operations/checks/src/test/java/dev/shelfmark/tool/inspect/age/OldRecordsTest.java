@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.TopicIdPartition;
@@ -86,7 +87,15 @@ final class OldRecordsTest {
         brokers.putLog(
                 id,
                 new PartitionLog(
-                        id.topicPartition(), MemoryBrokers.tiered("orders"), 1, start, localStart, 50, 50, 100, NEW));
+                        id.topicPartition(),
+                        MemoryBrokers.tiered("orders"),
+                        1,
+                        start,
+                        localStart,
+                        50,
+                        50,
+                        OptionalLong.of(100),
+                        NEW));
     }
 
     private Shell.Result read(String options) {
@@ -274,7 +283,9 @@ final class OldRecordsTest {
 
     private void putUntiered(TopicIdPartition partition) {
         TopicInfo topic = MemoryBrokers.tiered(partition.topic(), "remote.storage.enable=false");
-        brokers.putLog(partition, new PartitionLog(partition.topicPartition(), topic, 1, 0, 0, 50, 50, 100, NEW));
+        brokers.putLog(
+                partition,
+                new PartitionLog(partition.topicPartition(), topic, 1, 0, 0, 50, 50, OptionalLong.of(100), NEW));
     }
 
     @Test

@@ -15,6 +15,7 @@ import dev.shelfmark.tool.support.log.RetentionLimits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
@@ -96,7 +97,7 @@ class RetentionForecastTest {
                         localStart,
                         500,
                         500,
-                        localSegments * SEGMENT,
+                        localSegments * SEGMENT < 0 ? OptionalLong.empty() : OptionalLong.of(localSegments * SEGMENT),
                         0));
         var log = new Plan.Log(0, 300, new TreeMap<>(), 0, 0, 0, 0);
         var partitions = List.of(new Plan.Partition("orders", topicId, 0, List.of(1), log, -1));

@@ -94,7 +94,7 @@ public record ExpiredOffsets(
 
     /** Whether these segments and the local log reach {@code retention.bytes}. Kafka then deletes all before them. */
     private boolean isFullWith(List<SegmentRecord> readable) {
-        if (onDisk == null || onDisk.bytes() < 0) {
+        if (onDisk == null || onDisk.bytes().isEmpty()) {
             return false;
         }
         // This verdict explains a loss away, so we count no segment that the disk has in part.
@@ -102,7 +102,8 @@ public record ExpiredOffsets(
                 .filter(segment -> segment.endOffset() < onDisk.localStart())
                 .toList();
         return RetentionLimits.of(topic)
-                .isReachedBy(CountedLog.withPlugin(remoteOnly, log.start(), onDisk.bytes())
+                .isReachedBy(CountedLog.withPlugin(
+                                remoteOnly, log.start(), onDisk.bytes().getAsLong())
                         .bytes());
     }
 

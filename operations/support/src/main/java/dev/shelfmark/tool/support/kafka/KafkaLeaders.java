@@ -161,7 +161,10 @@ public class KafkaLeaders implements Leaders {
                         localStart.getOrDefault(partition, -1L),
                         stable.getOrDefault(partition, -1L),
                         end.getOrDefault(partition, -1L),
-                        sizes.getOrDefault(partition, Map.of()).getOrDefault(assignment.leader(), -1L),
+                        Stream.ofNullable(
+                                        sizes.getOrDefault(partition, Map.of()).get(assignment.leader()))
+                                .mapToLong(size -> size)
+                                .findAny(),
                         newest.getOrDefault(partition, Unknown.LEADERLESS.answer())
                                 .map(ListOffsetsResultInfo::timestamp)
                                 .orElse(-1L))));

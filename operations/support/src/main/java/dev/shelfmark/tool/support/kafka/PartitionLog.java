@@ -1,10 +1,11 @@
 package dev.shelfmark.tool.support.kafka;
 
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The log of a partition, as its leader reports it. An unknown number is -1. Without a leader, all numbers are -1.
+ * The log of a partition, as its leader reports it. An unknown leader, offset or timestamp is -1.
  *
  * @param leader the leader's broker id
  * @param start the log start offset
@@ -22,7 +23,7 @@ public record PartitionLog(
         long localStart,
         long stable,
         long end,
-        long bytes,
+        OptionalLong bytes,
         long newestMs) {
 
     /** Whether some records are no longer on the leader's disk, so that they are read from the remote storage. */
@@ -44,6 +45,7 @@ public record PartitionLog(
 
     /** Returns the same log with another size on disk. */
     public PartitionLog withBytes(long size) {
-        return new PartitionLog(partition, topic, leader, start, localStart, stable, end, size, newestMs);
+        return new PartitionLog(
+                partition, topic, leader, start, localStart, stable, end, OptionalLong.of(size), newestMs);
     }
 }

@@ -54,11 +54,12 @@ public record CountedLog(List<SegmentRecord> segments, long start, long untiered
 
     /** Returns how much of the leader's disk none of these segments has, if the leader has told its size. */
     public static OptionalLong untieredBytes(Collection<SegmentRecord> segments, @Nullable PartitionLog log) {
-        return log == null || log.bytes() < 0 || log.localStart() < 0
+        return log == null || log.bytes().isEmpty() || log.localStart() < 0
                 ? OptionalLong.empty()
                 : OptionalLong.of(Math.max(
                         0,
-                        log.bytes() - withPlugin(segments, log.localStart(), 0).bytes()));
+                        log.bytes().getAsLong()
+                                - withPlugin(segments, log.localStart(), 0).bytes()));
     }
 
     public static long bytesOf(Collection<SegmentRecord> segments) {

@@ -136,10 +136,11 @@ public final class UploadProgress {
      * for up to five more minutes, and would look like records that have yet to be uploaded.
      */
     public UploadProgress withoutExpired(long bytes) {
-        if (log == null || bytes == 0 || log.bytes() < 0 || log.localStart() > log.start()) {
+        if (log == null || bytes == 0 || log.bytes().isEmpty() || log.localStart() > log.start()) {
             return this;
         }
-        return new UploadProgress(summary, rows, log.withBytes(Math.max(0, log.bytes() - bytes)), hasLocalRows);
+        return new UploadProgress(
+                summary, rows, log.withBytes(Math.max(0, log.bytes().getAsLong() - bytes)), hasLocalRows);
     }
 
     private static long max(Collection<SegmentRecord> rows, ToLongFunction<SegmentRecord> value) {
@@ -234,7 +235,10 @@ public final class UploadProgress {
         }
         long segmentMs = log.topic().segmentMs();
         boolean isValid = earlier != null && earlier.offset() == nextOffset() && earlier.segmentMs() == segmentMs;
-        return isValid ? earlier : new FirstWaiting(nextOffset(), log.newestMs(), segmentMs, log.bytes());
+        return isValid
+                ? earlier
+                : new FirstWaiting(
+                        nextOffset(), log.newestMs(), segmentMs, log.bytes().orElse(-1));
     }
 
     /**
@@ -393,6 +397,9 @@ public final class UploadProgress {
 
     /** Whether records are waiting, but the leader has not reported their size, so that we cannot see a backlog. */
     public boolean lacksSize() {
-        return log != null && log.topic().uploadsEnabled() && recordsWait() && log.bytes() < 0;
+        return log != null
+                && log.topic().uploadsEnabled()
+                && recordsWait()
+                && log.bytes().isEmpty();
     }
 }
