@@ -10,7 +10,6 @@ import dev.shelfmark.tool.migrate.brokerfile.BrokerFileCheck;
 import dev.shelfmark.tool.migrate.brokerfile.LeftoverSettings;
 import dev.shelfmark.tool.migrate.brokerfile.TrustedFiles;
 import dev.shelfmark.tool.migrate.importer.SkippedEvents;
-import dev.shelfmark.tool.migrate.preflight.GroupsAtGaps;
 import dev.shelfmark.tool.migrate.preflight.HiddenTopics;
 import dev.shelfmark.tool.migrate.preflight.MissingOffsets;
 import dev.shelfmark.tool.migrate.preflight.Preflight;
@@ -30,8 +29,12 @@ import dev.shelfmark.tool.setup.RoleOptions;
 import dev.shelfmark.tool.storage.bucket.BucketOptions;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.cli.ToolCommand;
+import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.cluster.CutoverMarker;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.groups.GroupGuard;
+import dev.shelfmark.tool.support.groups.LostRange;
+import dev.shelfmark.tool.support.groups.PassingPlugin;
 import dev.shelfmark.tool.support.groups.SkipOption;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.nio.file.Path;
@@ -251,7 +254,7 @@ public final class MigrateCommand extends ToolCommand {
             if (options.strimzi != null) {
                 replicas.requireWhole("do not apply the Kafka resource until this command succeeds");
             }
-            GroupsAtGaps.protect(run, skipping, options.strimzi != null);
+            protectGroups(run, options.strimzi != null);
             String next = options.strimzi == null
                     ? "add the plugin to each broker's settings, and run 'shelfmark migrate' before any restart"
                     : "apply the Kafka resource with Shelfmark's lines, wait until it is ready, and then cut over";
@@ -262,7 +265,7 @@ public final class MigrateCommand extends ToolCommand {
         switch (state) {
             case IMPORTING -> {
                 work.prepare();
-                GroupsAtGaps.protect(run, skipping, true);
+                protectGroups(run, true);
                 // Restarting the brokers takes a long time, so if we had to wait, we import and verify again.
                 while (switchover.awaitBrokers()) {
                     work.prepare();
@@ -370,5 +373,28 @@ public final class MigrateCommand extends ToolCommand {
             run.topic.putMarkers();
         }
         progress().line(CutoverMarker.IN_PLACE);
+    }
+
+    /**
+     * Protects the consumer groups from missing offsets whose loss the operator has accepted, unless the plugin will take
+     * them past the gap. A restart elects new leaders, which may move the log start offset past the other gaps, so the
+     * groups must have passed those before the first restart. Fails if a group could skip intact records.
+     *
+     * @param restartsFollow whether to move the stopped groups, instead of only listing them
+     */
+    private void protectGroups(Migration run, boolean restartsFollow) {
+        List<Coverage.Gap> unpassed =
+                run.acceptedLoss.gaps().stream().filter(gap -> !gap.isPassed()).toList();
+        if (unpassed.size() < run.acceptedLoss.gaps().size()) {
+            run.progress.warning(PassingPlugin.NEEDED
+                    + ". Until the cutover, one that reaches such a gap may skip to the end of the log");
+        }
+        List<LostRange> ranges = Coverage.lostRanges(unpassed, run.kafka);
+        GroupGuard guard = new GroupGuard(run.kafka.groups(), skipping, run.progress);
+        if (restartsFollow) {
+            guard.clear(ranges);
+        } else {
+            guard.check(ranges);
+        }
     }
 }

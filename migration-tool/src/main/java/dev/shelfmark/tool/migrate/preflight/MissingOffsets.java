@@ -44,16 +44,11 @@ public final class MissingOffsets {
     private MissingOffsets() {}
 
     /**
-     * Returns the missing offsets.
+     * Returns the missing offsets, except in the partitions that these leaders go on without.
      *
      * @param catchUp imports what brokers have tiered in the meantime. Offsets count as missing only if they are
      *     missing both before and after it runs
      */
-    static List<Coverage.Gap> find(Migration run, Runnable catchUp) {
-        return find(run, catchUp, run.kafka);
-    }
-
-    /** Like {@link #find(Migration, Runnable)}, but leaves out the partitions that these leaders go on without. */
     public static List<Coverage.Gap> find(Migration run, Runnable catchUp, Leaders leaders) {
         Map<TopicIdPartition, Long> lastMissing = new HashMap<>();
         gaps(run, leaders).forEach(gap -> lastMissing.merge(gap.partition(), gap.last(), Math::max));
@@ -105,14 +100,17 @@ public final class MissingOffsets {
     public static Optional<Obstacle> beforeMigration(
             Migration run, Runnable catchUp, Supplier<@Nullable BucketComparison> bucket) {
         return obstacle(
-                run, find(run, catchUp), bucket, missing -> "Do not restart any broker yet. " + advise(run, missing));
+                run,
+                find(run, catchUp, run.kafka),
+                bucket,
+                missing -> "Do not restart any broker yet. " + advise(run, missing));
     }
 
     /** Returns the obstacle that missing offsets are to a rollback; see {@link #obstacle}. */
     static Optional<Obstacle> beforeRollback(Migration run) {
         return obstacle(
                 run,
-                find(run, () -> {}),
+                find(run, () -> {}, run.kafka),
                 () -> null,
                 missing -> RUN_CHECK
                         + ", and how to get the consumer groups past those that are lost (docs/guides/repair.md#move-consumers-past-a-gap)");
@@ -126,7 +124,7 @@ public final class MissingOffsets {
         run.cancellation.endIn(run.options.deadline());
         List<Coverage.Gap> gaps = List.of();
         try {
-            gaps = find(run, () -> {}).stream()
+            gaps = find(run, () -> {}, run.kafka).stream()
                     .filter(gap -> !run.acceptedLoss.covers(gap))
                     .toList();
         } catch (CommandException | StoreException e) {

@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.backup;
 
-import com.google.common.collect.Iterables;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.tool.restore.files.SettingsBackup;
 import dev.shelfmark.tool.support.console.Messages;
@@ -57,9 +56,7 @@ record TopicBackup(KafkaClients kafka, Brokers cluster, EarlierRuns earlier, Sho
         Map<String, TopicListing> listed = new HashMap<>(kafka.topics());
         listed.remove(MetadataTopic.NAME);
         Map<String, TopicDescription> described = new HashMap<>();
-        for (List<String> batch : Iterables.partition(listed.keySet(), KafkaClients.PER_REQUEST)) {
-            kafka.describe(batch).forEach(topic -> described.put(topic.name(), topic));
-        }
+        kafka.describe(listed.keySet()).forEach(topic -> described.put(topic.name(), topic));
         Function<String, TopicInfo> settings = kafka.settings(described.keySet());
         LogOffsets logs = new LogOffsets(cluster, described.values(), settings);
         Set<String> names = withoutDeleted(listed, name -> {
