@@ -78,16 +78,8 @@ record UnknownUploads(Migration run, Set<String> accepted) {
 
     private Set<String> find() {
         Map<Uuid, String> uploading = withRecentUploads(unknownPartitions());
-        Set<String> names = new TreeSet<>();
-        if (!uploading.isEmpty()) {
-            // A topic may have been created since we listed them.
-            run.kafka.topicStatuses(uploading).forEach((id, status) -> {
-                if (status.presence() != Presence.PRESENT) {
-                    names.add(uploading.getOrDefault(id, id.toString()));
-                }
-            });
-        }
-        return names;
+        // A topic may have been created since we listed them.
+        return uploading.isEmpty() ? Set.of() : run.kafka.namesOf(uploading, presence -> presence != Presence.PRESENT);
     }
 
     private List<ListedPartition> unknownPartitions() {

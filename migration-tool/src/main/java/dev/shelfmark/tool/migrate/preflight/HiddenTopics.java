@@ -13,7 +13,6 @@ import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
@@ -68,13 +67,7 @@ public final class HiddenTopics {
 
     /** Returns the names of those of these topics that this login may not describe. */
     public static Set<String> among(Migration run, Map<Uuid, String> topics) {
-        Set<String> names = new TreeSet<>();
-        run.kafka.topicStatuses(topics).forEach((id, status) -> {
-            if (status.presence() == Presence.HIDDEN) {
-                names.add(topics.getOrDefault(id, id.toString()));
-            }
-        });
-        return names;
+        return run.kafka.namesOf(topics, Presence.HIDDEN::equals);
     }
 
     /** Notes the topic of an event. Pass this method to an {@link EventDecoder}. */

@@ -18,6 +18,7 @@ import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.OffsetKind;
 import dev.shelfmark.tool.support.kafka.TolerantLeaders;
 import dev.shelfmark.tool.support.kafka.TopicStatus;
 import dev.shelfmark.tool.support.log.LeaderLog;
@@ -80,7 +81,8 @@ record TopicDump(
         Map<TopicPartition, Answer<LeaderLog>> logs = LeaderLog.ask(leaders, partitions.keySet());
         leaders.explain(all -> true).forEach(why -> differences.accept("left out " + why + WITHOUT_BROKERS));
         partitions.keySet().removeIf(leaders::isUnanswered);
-        GapsAtEnds ends = new GapsAtEnds(leaders, partitions.keySet(), differences);
+        GapsAtEnds ends =
+                new GapsAtEnds(leaders, leaders.offsets(partitions.keySet(), OffsetKind.LOCAL_START), differences);
         partitions.forEach((name, partition) -> {
             List<SegmentRecord> rows = TopicRows.live(listing, partition);
             Answer<LeaderLog> current = Objects.requireNonNull(logs.get(name))

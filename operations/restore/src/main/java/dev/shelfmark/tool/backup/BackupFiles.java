@@ -107,13 +107,13 @@ final class BackupFiles {
     /** Saves a run, and returns its file. Nothing is replaced or deleted before all that must stay has been copied. */
     Path save(SettingsBackup backup, EarlierRuns earlier, boolean isWhole, boolean hasAllGroups) {
         long nowMs = backup.takenAtMs();
-        SettingsBackup saved = earlier.saved;
+        SettingsBackup saved = earlier.saved();
         boolean isFirst = saved.equals(SettingsBackup.NONE);
         if (!isFirst && runs.find(saved.takenAtMs()).isEmpty()) {
             copy(result.file(), runs.permanentNameOf(saved.takenAtMs()));
         }
         // Earlier releases replaced their failed run each time, so it may no longer show the loss that made it fail.
-        if (!isFirst && runsAtTheStart.isEmpty() && earlier.latest.takenAtMs() > saved.takenAtMs()) {
+        if (!isFirst && runsAtTheStart.isEmpty() && earlier.latest().takenAtMs() > saved.takenAtMs()) {
             keep(saved, List.of("had an outage or a loss before Shelfmark was upgraded"), nowMs);
         }
         earlier.predecessors().forEach(before -> keep(before, Shrinkage.of(backup, before, hasAllGroups), nowMs));

@@ -9,24 +9,21 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** What the earlier runs of {@code backup-settings} know about the cluster. A missing backup is {@link SettingsBackup#NONE}. */
-final class EarlierRuns {
-    /** The contents of {@code --file}. */
-    final SettingsBackup saved;
-
-    /** The previous run, which is the same as {@link #saved} unless it was incomplete. */
-    final SettingsBackup latest;
-
-    /** Reads all runs, one at a time. */
-    final Supplier<Stream<SettingsBackup>> all;
-
-    private final List<Map<String, Topic>> newestFirst;
+/**
+ * What the earlier runs of {@code backup-settings} know about the cluster. A missing backup is {@link SettingsBackup#NONE}.
+ *
+ * @param saved the contents of {@code --file}
+ * @param latest the previous run, which is the same as {@code saved} unless it was incomplete
+ * @param all reads all runs, one at a time
+ */
+record EarlierRuns(
+        SettingsBackup saved,
+        SettingsBackup latest,
+        Supplier<Stream<SettingsBackup>> all,
+        List<Map<String, Topic>> newestFirst) {
 
     EarlierRuns(SettingsBackup saved, SettingsBackup latest, Supplier<Stream<SettingsBackup>> all) {
-        this.saved = saved;
-        this.latest = latest;
-        this.all = all;
-        this.newestFirst = List.of(latest.topicsById(), saved.topicsById());
+        this(saved, latest, all, List.of(latest.topicsById(), saved.topicsById()));
     }
 
     /** Returns the backups that a new one succeeds, the older one first. */

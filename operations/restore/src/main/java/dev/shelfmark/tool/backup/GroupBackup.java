@@ -86,14 +86,14 @@ final class GroupBackup {
 
     /** Looks at the groups' partitions before and after the listings, because a leader may come or go meanwhile. */
     private OffsetsTopic list() {
-        leaderless.addAll(OffsetsTopic.describe(kafka).leaderless());
+        leaderless.addAll(OffsetsTopic.describe(kafka, OffsetsTopic.NAME).leaderless());
         new KafkaGroups(kafka).all(this::tolerateSilentBroker).forEach(group -> {
             listed.add(group.groupId());
             if (group.type().equals(Optional.of(GroupType.SHARE))) {
                 listedShareGroups.add(group.groupId());
             }
         });
-        OffsetsTopic after = OffsetsTopic.describe(kafka);
+        OffsetsTopic after = OffsetsTopic.describe(kafka, OffsetsTopic.NAME);
         leaderless.addAll(after.leaderless());
         return after;
     }
@@ -266,7 +266,7 @@ final class GroupBackup {
         if (!hidden.isEmpty()) {
             shortfalls.add("this login may not describe the groups " + Formats.some(hidden) + ". " + Acls.ADVICE);
         }
-        if (offsetsTopic.isHidden() && earlier.saved.equals(SettingsBackup.NONE)) {
+        if (offsetsTopic.isHidden() && earlier.saved().equals(SettingsBackup.NONE)) {
             messages.warning("this login may not describe " + OffsetsTopic.NAME
                     + ", so the command cannot tell whether an outage is hiding groups from this first backup. "
                     + Acls.ADVICE);

@@ -124,11 +124,11 @@ record TopicBackup(KafkaClients kafka, Brokers cluster, EarlierRuns earlier, Sho
     private void reportMissing(String name) {
         String lack = "the backup lacks the records of " + name + ", because the brokers ";
         String gone = lack + SettingsBackup.TOPIC_IS_GONE;
-        if (earlier.all
+        if (earlier.all()
                         .get()
                         .anyMatch(run ->
                                 run.omissions().contains(gone) || namesIn(run).anyMatch(name::equals))
-                || namesIn(earlier.saved).anyMatch(name::equals)) {
+                || namesIn(earlier.saved()).anyMatch(name::equals)) {
             shortfalls.tolerate(gone);
         } else {
             shortfalls.add(lack + "show no such topic. Correct --save-records");

@@ -23,7 +23,7 @@ final class FinishedRowRules {
 
     private FinishedRowRules() {}
 
-    static RuleStep evaluate(PartitionSnapshot snapshot) {
+    static SegmentRules.Step evaluate(PartitionSnapshot snapshot) {
         List<Finding> findings = new ArrayList<>();
         List<SegmentRecord> readable = new ArrayList<>();
         for (SegmentRecord row : snapshot.rows().in(COPY_SEGMENT_FINISHED)) {
@@ -38,7 +38,7 @@ final class FinishedRowRules {
         }
         List<SegmentRecord> intact = new ArrayList<>(readable);
         intact.removeIf(row -> snapshot.objects() != null && !snapshot.hasIntactObjects(row));
-        return new RuleStep(findings, new SegmentCoverage(readable, intact));
+        return new SegmentRules.Step(findings, new SegmentCoverage(readable, intact));
     }
 
     /**

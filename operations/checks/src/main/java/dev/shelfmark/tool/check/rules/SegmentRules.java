@@ -22,6 +22,9 @@ import java.util.Optional;
  */
 public final class SegmentRules {
 
+    /** The findings of one group of rules, and the segments that can be read once those findings are repaired. */
+    record Step(List<Finding> findings, SegmentCoverage coverage) {}
+
     private SegmentRules() {}
 
     public static List<Finding> evaluate(PartitionSnapshot snapshot) {
@@ -44,8 +47,8 @@ public final class SegmentRules {
         if (snapshot.isTieringOff()) {
             return evaluateUntieredTopic(snapshot);
         }
-        RuleStep finishedRows = FinishedRowRules.evaluate(snapshot);
-        RuleStep missingRows = MissingRowRules.evaluate(snapshot, finishedRows.coverage());
+        Step finishedRows = FinishedRowRules.evaluate(snapshot);
+        Step missingRows = MissingRowRules.evaluate(snapshot, finishedRows.coverage());
         SegmentCoverage coverage = missingRows.coverage();
         List<Finding> damaged = FinishedRowRules.damagedObjects(snapshot, coverage);
         LogRange retained = snapshot.retainedLog(coverage);

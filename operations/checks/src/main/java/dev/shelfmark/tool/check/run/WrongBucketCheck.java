@@ -10,7 +10,6 @@ import dev.shelfmark.tool.check.snapshot.PartitionRows;
 import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
 import dev.shelfmark.tool.check.snapshot.SegmentObjects;
 import dev.shelfmark.tool.check.snapshot.TopicExistence;
-import dev.shelfmark.tool.check.snapshot.Topics;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.time.Instant;
@@ -31,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * losses. A wrong bucket has no segments of the cluster at all, and an old copy lacks the newest ones. A real loss
  * looks different, because a lifecycle rule or a manual deletion leaves the later uploads in place.
  */
-public final class WrongBucketCheck {
+public record WrongBucketCheck(ConsistencyChecker checker, BucketIndex bucket, CatalogueMode mode) {
 
     /**
      * What a command that only reads should make of the bucket.
@@ -56,18 +55,6 @@ public final class WrongBucketCheck {
         long newestPresentMs(int broker) {
             return presentMsByBroker.getOrDefault(broker, -1L);
         }
-    }
-
-    private final ConsistencyChecker checker;
-    private final Topics topics;
-    private final BucketIndex bucket;
-    private final CatalogueMode mode;
-
-    public WrongBucketCheck(ConsistencyChecker checker, BucketIndex bucket, CatalogueMode mode) {
-        this.checker = checker;
-        this.topics = checker.topics();
-        this.bucket = bucket;
-        this.mode = mode;
     }
 
     /**
@@ -132,7 +119,7 @@ public final class WrongBucketCheck {
     }
 
     private boolean hasOurSegments() {
-        return bucket.partitions().stream().anyMatch(key -> topics.isOurs(key.topicId()));
+        return bucket.partitions().stream().anyMatch(key -> checker.topics().isOurs(key.topicId()));
     }
 
     private Optional<String> whyEmpty() {
@@ -147,14 +134,15 @@ public final class WrongBucketCheck {
     private boolean mayBeUnused() {
         return mode == CatalogueMode.IN_USE
                 && bucket.partitions().isEmpty()
-                && topics.listed().values().stream()
-                        .filter(partition -> !topics.isDeleted(partition.key()))
-                        .noneMatch(partition -> partition.liveSegments() > 0 && topics.isSelected(partition.key()));
+                && checker.topics().listed().values().stream()
+                        .filter(partition -> !checker.topics().isDeleted(partition.key()))
+                        .noneMatch(partition ->
+                                partition.liveSegments() > 0 && checker.topics().isSelected(partition.key()));
     }
 
     private Uploads readUploads(boolean endsOnly) {
         Uploads uploads = new Uploads(new LongSummaryStatistics(), new HashMap<>(), new HashMap<>(), new ArrayList<>());
-        if (topics.listed().isEmpty()) {
+        if (checker.topics().listed().isEmpty()) {
             return uploads;
         }
         SnapshotReader reader = checker.newReader(mode, endsOnly);

@@ -33,7 +33,7 @@ record GroupOffsets(NewCluster cluster, Plan plan) {
     int commit() {
         OffsetsTopic offsetsTopic = cluster.call(
                 "describe " + OffsetsTopic.NAME,
-                () -> CompletableFuture.completedFuture(OffsetsTopic.describe(cluster.kafka())));
+                () -> CompletableFuture.completedFuture(OffsetsTopic.describe(cluster.kafka(), OffsetsTopic.NAME)));
         plan.shareGroupSettings().forEach((id, settings) -> {
             if (!settings.isEmpty()) {
                 cluster.configure(

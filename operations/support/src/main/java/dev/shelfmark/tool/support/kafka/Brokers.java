@@ -64,6 +64,12 @@ public interface Brokers extends Leaders, AutoCloseable {
         return Objects.requireNonNull(topicStatuses(Map.of(id, name)).get(id));
     }
 
+    /** Returns the sorted names of those of these topics whose presence is wanted. */
+    default Set<String> namesOf(Map<Uuid, String> topics, Predicate<TopicStatus.Presence> wanted) {
+        Map<Uuid, TopicStatus> found = Maps.filterValues(topicStatuses(topics), each -> wanted.test(each.presence()));
+        return new TreeSet<>(Maps.filterKeys(topics, found::containsKey).values());
+    }
+
     /** The partitions of the tiered topics that this login may see. */
     Set<TopicIdPartition> tieredPartitions();
 

@@ -20,11 +20,7 @@ public record OffsetsTopic(boolean isHidden, List<TopicPartition> partitions, Se
 
     public static final String NAME = Topic.GROUP_METADATA_TOPIC_NAME;
 
-    public static OffsetsTopic describe(KafkaClients kafka) {
-        return describe(kafka, NAME);
-    }
-
-    /** Describes another topic of a coordinator, such as the one that has the share groups' offsets. */
+    /** Describes {@link #NAME}, or another topic of a coordinator, such as the one that has the share groups' offsets. */
     public static OffsetsTopic describe(KafkaClients kafka, String name) {
         try {
             List<TopicDescription> found = kafka.describe(List.of(name));
