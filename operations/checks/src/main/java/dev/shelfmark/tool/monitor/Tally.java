@@ -29,13 +29,10 @@ final class Tally {
                 place.topic(),
                 finding.kind(),
                 finding.cause().severity());
-        Entry first = entries.get(key);
+
         String where = place.partition() == null ? "" : "partition " + place.partition() + ": ";
-        entries.put(
-                key,
-                first == null
-                        ? new Entry(1, where + finding.detail() + ". " + advice.nextStep(finding))
-                        : new Entry(first.count() + 1, first.example()));
+        entries.computeIfPresent(key, (same, first) -> new Entry(first.count() + 1, first.example()));
+        entries.computeIfAbsent(key, first -> new Entry(1, where + finding.detail() + ". " + advice.nextStep(finding)));
     }
 
     /** Takes in another check's tally. Both checks may have seen the same findings, so the higher count stands. */

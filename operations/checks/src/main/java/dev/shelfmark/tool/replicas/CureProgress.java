@@ -1,8 +1,10 @@
 package dev.shelfmark.tool.replicas;
 
+import com.google.common.collect.Maps;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
+import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.OffsetKind;
 import dev.shelfmark.tool.support.kafka.Replica;
 import dev.shelfmark.tool.support.kafka.Replicas;
@@ -11,7 +13,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.common.TopicPartition;
@@ -77,22 +78,16 @@ final class CureProgress {
     private long offsetsBehind(Map<Replica, Replica> leaders) {
         Set<Replica> asked = new HashSet<>(leaders.keySet());
         asked.addAll(leaders.values());
-        var answers = replicas.ask(asked, OffsetKind.END);
+        Map<Replica, Long> known = Maps.transformValues(
+                Answer.onlyKnown(replicas.ask(asked, OffsetKind.END)), ListOffsetsResultInfo::offset);
         long behind = 0;
         for (Map.Entry<Replica, Replica> join : leaders.entrySet()) {
-            long end = Objects.requireNonNull(answers.get(join.getKey()))
-                    .map(ListOffsetsResultInfo::offset)
-                    .orElse(-1L);
+            long end = known.getOrDefault(join.getKey(), -1L);
             if (end > ends.getOrDefault(join.getKey(), 0L)) {
                 ends.put(join.getKey(), end);
                 advanced();
             }
-            behind += Math.max(
-                    0,
-                    Objects.requireNonNull(answers.get(join.getValue()))
-                                    .map(ListOffsetsResultInfo::offset)
-                                    .orElse(-1L)
-                            - Math.max(0, end));
+            behind += Math.max(0, known.getOrDefault(join.getValue(), -1L) - Math.max(0, end));
         }
         return behind;
     }

@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -185,10 +186,8 @@ public final class LogStartCheck {
         if (leaders == null || suspects.isEmpty()) {
             return;
         }
-        Map<TopicIdPartition, PartitionLog> logs = leaders.logs(suspects.keySet().stream()
-                .map(TopicIdPartition::topic)
-                .distinct()
-                .toList());
+        Map<TopicIdPartition, PartitionLog> logs = leaders.logs(
+                suspects.keySet().stream().map(TopicIdPartition::topic).collect(Collectors.toSet()));
         suspects.entrySet().removeIf(suspect -> !suspect.getValue().isConfirmedBy(logs.get(suspect.getKey())));
         suspects.replaceAll(
                 (id, old) -> new Suspect(old.finding(), Objects.requireNonNull(logs.get(id)), old.evidence()));

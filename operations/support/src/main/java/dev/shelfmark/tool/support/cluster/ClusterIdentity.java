@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.support.cluster;
 
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import dev.shelfmark.audit.status.ClusterStatus;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.CatalogueStore;
@@ -192,9 +193,7 @@ public record ClusterIdentity(CatalogueStore store, Brokers brokers) {
     }
 
     private static Set<Integer> activeAmong(List<BrokerHeartbeat> heartbeats, Map<Integer, Boolean> registered) {
-        return brokerIds(heartbeats).stream()
-                .filter(id -> registered.getOrDefault(id, false))
-                .collect(Collectors.toSet());
+        return Set.copyOf(Sets.filter(brokerIds(heartbeats), id -> registered.getOrDefault(id, false)));
     }
 
     private ClusterStatus readStatus(Instant now) {
