@@ -60,11 +60,11 @@ public record SegmentRecord(
         return startOffset <= offset && offset <= endOffset;
     }
 
-    /** The offsets of one leader epoch within a segment. The range is never empty, and excludes its end. */
+    /** The offsets of one leader epoch within a segment. The range is never empty and, like the segment, includes its end. */
     public record EpochRange(int epoch, long start, long end) {
-        /** Returns the last offset of the range. */
-        public long last() {
-            return end - 1;
+        /** Returns the offset after the range. */
+        public long endExclusive() {
+            return end + 1;
         }
     }
 
@@ -76,8 +76,8 @@ public record SegmentRecord(
         List<EpochRange> ranges = new ArrayList<>();
         for (int i = 0; i < leaderEpochs.size(); i++) {
             long start = Math.max(startOffset, leaderEpochs.startOffset(i));
-            long end = leaderEpochs.heldEndOffset(i, endOffset) + 1;
-            if (start < end) {
+            long end = leaderEpochs.heldEndOffset(i, endOffset);
+            if (start <= end) {
                 ranges.add(new EpochRange(leaderEpochs.epoch(i), start, end));
             }
         }

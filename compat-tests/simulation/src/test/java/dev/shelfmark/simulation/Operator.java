@@ -92,7 +92,7 @@ final class Operator {
             SegmentRecord row = KafkaMapping.event(object).segment();
             if (partition.isTiered && isNeeded(row, leadership.log)) {
                 rows.put(row.segmentId(), inState(row, SegmentState.COPY_SEGMENT_FINISHED, version));
-                row.epochRanges().forEach(range -> highest.merge(range.epoch(), range.last(), Math::max));
+                row.epochRanges().forEach(range -> highest.merge(range.epoch(), range.end(), Math::max));
                 span = Math.max(span, row.endOffset() - row.startOffset());
             }
         }

@@ -149,7 +149,7 @@ final class JournalReplay {
 
     private static Map<Integer, Long> endOffsets(SegmentRecord segment) {
         return segment.epochRanges().stream()
-                .collect(Collectors.toMap(SegmentRecord.EpochRange::epoch, SegmentRecord.EpochRange::last));
+                .collect(Collectors.toMap(SegmentRecord.EpochRange::epoch, SegmentRecord.EpochRange::end));
     }
 
     private PartitionUpdate updateFor(PartitionKey key, Batch batch, PartitionSummary summary) {

@@ -210,7 +210,7 @@ final class JournalWriter {
         Map<Integer, Long> offsets = new TreeMap<>();
         rows.stream()
                 .flatMap(row -> row.epochRanges().stream())
-                .filter(range -> range.start() <= offset && offset <= range.last())
+                .filter(range -> range.start() <= offset && offset <= range.end())
                 .forEach(range -> offsets.put(range.epoch(), offset));
         return offsets;
     }

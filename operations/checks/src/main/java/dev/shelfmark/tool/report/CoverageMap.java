@@ -46,7 +46,7 @@ final class CoverageMap {
             mark(finishedTo + 1, segment.startOffset() - 1, GAP, 0);
         }
         finishedTo = Math.max(finishedTo, segment.endOffset());
-        segment.epochRanges().forEach(range -> mark(range.start(), range.last(), FINISHED, range.epoch()));
+        segment.epochRanges().forEach(range -> mark(range.start(), range.end(), FINISHED, range.epoch()));
     }
 
     private void mark(long from, long to, int mark, int epoch) {

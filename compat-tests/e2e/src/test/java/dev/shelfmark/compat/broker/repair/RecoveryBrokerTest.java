@@ -118,7 +118,7 @@ public class RecoveryBrokerTest {
     }
 
     @Test
-    void aLostRegionIsRestoredOnOneOfTwoBrokersAndAGroupSkipsAGap() throws IOException {
+    void aLostRegionIsRestoredOnOneOfTwoBrokersAndASegmentIsGivenUp() throws IOException {
         SkippedBackEnds.abortIfNamed("postgres");
         try (JdbcCatalogue catalogue = JdbcCatalogue.start();
                 TestCluster cluster = start(catalogue, 2);
@@ -357,7 +357,7 @@ public class RecoveryBrokerTest {
                     "the group's commit");
 
             assertThat(shelfmark("shelfmark repair --age 1m --retire kept --yes")
-                            .exits(1)
+                            .exits(0)
                             .output())
                     .contains("gave up offsets ");
 
@@ -368,7 +368,8 @@ public class RecoveryBrokerTest {
                                     "the group's offsets")
                             .values())
                     .map(OffsetAndMetadata::offset)
-                    .containsExactly(lost.endOffset() + 1);
+                    .as("the offset of a group that the plugin will take past the gap")
+                    .containsExactly(lost.startOffset());
             keptRecords.verify(lost.endOffset() + 1, "read_committed");
         }
 

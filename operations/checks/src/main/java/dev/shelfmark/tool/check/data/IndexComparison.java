@@ -141,9 +141,9 @@ final class IndexComparison {
         }
         for (SegmentRecord.EpochRange range : row.epochRanges()) {
             // The index begins at the log start, which may have moved during the upload.
-            Map.Entry<Long, Integer> indexed = epochs.floorEntry(range.last());
+            Map.Entry<Long, Integer> indexed = epochs.floorEntry(range.end());
             if (indexed != null && indexed.getValue() != range.epoch()) {
-                report("its LEADER_EPOCH index has epoch " + indexed.getValue() + " at offset " + range.last()
+                report("its LEADER_EPOCH index has epoch " + indexed.getValue() + " at offset " + range.end()
                         + ", but its row says " + range.epoch());
             }
         }

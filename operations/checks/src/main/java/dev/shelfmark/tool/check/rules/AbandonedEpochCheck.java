@@ -75,7 +75,7 @@ public final class AbandonedEpochCheck {
             }
             for (EpochRange range : row.epochRanges()) {
                 starts.merge(range.epoch(), range.start(), Math::min);
-                ends.merge(range.epoch(), range.end(), Math::max);
+                ends.merge(range.epoch(), range.endExclusive(), Math::max);
                 if (range.epoch() != row.leaderEpochs().lastEpoch()) {
                     provedEnds.add(range.epoch());
                 }

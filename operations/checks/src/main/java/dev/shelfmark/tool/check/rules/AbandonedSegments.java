@@ -40,7 +40,7 @@ public final class AbandonedSegments {
         return LeaderLog.ask(leaders, snapshot.partition().topicPartition())
                 .map(log -> suspects.stream()
                         .flatMap(suspect -> suspect.epochRanges().stream())
-                        .filter(range -> log.endsBefore(range.epoch(), range.end()))
+                        .filter(range -> log.endsBefore(range.epoch(), range.endExclusive()))
                         .map(EpochRange::epoch)
                         .distinct()
                         .collect(Collectors.toMap(epoch -> epoch, log::endOf)));

@@ -90,7 +90,7 @@ public final class GapRules {
                         && inFlight.stream().noneMatch(row -> row.startOffset() <= end && start <= row.endOffset())) {
                     gaps.addAll(gapInEpoch(snapshot, start, end, range.epoch()));
                 }
-                ends.merge(range.epoch(), range.last(), Math::max);
+                ends.merge(range.epoch(), range.end(), Math::max);
             }
         }
         return gaps;

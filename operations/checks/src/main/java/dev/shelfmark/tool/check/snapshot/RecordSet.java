@@ -22,13 +22,13 @@ public final class RecordSet {
 
     /** Whether the set has every record of a segment, from the log start offset on. */
     public boolean covers(SegmentRecord segment, long logStart) {
-        return segment.epochRanges().stream().allMatch(range -> covers(range, logStart, range.end()));
+        return segment.epochRanges().stream().allMatch(range -> covers(range, logStart, range.endExclusive()));
     }
 
     /** Whether the set has those records of a range that lie from one offset up to, but without, another. */
     boolean covers(EpochRange range, long from, long to) {
         long first = Math.max(from, range.start());
-        long end = Math.min(to, range.end());
+        long end = Math.min(to, range.endExclusive());
         return first >= end || held(range).encloses(Range.closedOpen(first, end));
     }
 
@@ -42,6 +42,6 @@ public final class RecordSet {
     }
 
     private static Range<Long> offsets(EpochRange range) {
-        return Range.closedOpen(range.start(), range.end());
+        return Range.closedOpen(range.start(), range.endExclusive());
     }
 }

@@ -173,7 +173,7 @@ public final class BatchReader implements AutoCloseable {
             return;
         }
         for (SegmentRecord.EpochRange range : epochs) {
-            boolean holds = range.start() <= batch.lastOffset() && batch.lastOffset() <= range.last();
+            boolean holds = range.start() <= batch.lastOffset() && batch.lastOffset() <= range.end();
             if (holds && range.epoch() != batch.partitionLeaderEpoch()) {
                 throw damagedBatch(
                         "has leader epoch " + batch.partitionLeaderEpoch() + ", but its row says " + range.epoch());

@@ -78,7 +78,7 @@ public final class ReconstructedLog {
         int previous = -1;
         for (EpochRange range : segment.epochRanges()) {
             long start = Math.max(range.start(), epochStart.applyAsLong(range.epoch()));
-            long end = Math.min(range.end(), epochEnd.applyAsLong(range.epoch()));
+            long end = Math.min(range.endExclusive(), epochEnd.applyAsLong(range.epoch()));
             if (start < end) {
                 runs.computeIfAbsent(range.epoch(), epoch -> new ArrayList<>())
                         .add(new Run(range.epoch(), start, end, previous, segment));

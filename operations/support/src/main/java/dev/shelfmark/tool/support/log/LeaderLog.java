@@ -88,7 +88,7 @@ public record LeaderLog(TopicPartition partition, long start, long epochsFrom, N
             long last = Math.max(range.start(), endOf.applyAsLong(range.epoch())) - 1;
             if (last < segment.startOffset()) {
                 return Stream.empty();
-            } else if (last < range.last()) {
+            } else if (last < range.end()) {
                 return Stream.of(
                         SegmentRecord.builder(segment.segmentId(), segment.startOffset(), last, segment.leaderEpochs())
                                 .state(segment.state())
@@ -134,9 +134,9 @@ public record LeaderLog(TopicPartition partition, long start, long epochsFrom, N
         return segment.endOffset() >= start
                 && Math.max(start, segment.startOffset()) >= epochsFrom
                 && segment.epochRanges().stream()
-                        .filter(range -> range.end() > start)
+                        .filter(range -> range.endExclusive() > start)
                         .allMatch(range -> Math.max(start, range.start()) >= endOf(range.epoch() - 1)
-                                && range.end() <= endOf(range.epoch()));
+                                && range.endExclusive() <= endOf(range.epoch()));
     }
 
     /**
