@@ -156,7 +156,7 @@ public final class Rollback implements Switchover.Work {
         Map<Uuid, TopicInfo> topics = run.kafka.topics();
         Map<Integer, List<TopicIdPartition>> partitions = new HashMap<>();
         for (ListedPartition listed : run.store.listing().partitions(run.clusterId)) {
-            if (DeletionMark.isOn(listed)) {
+            if (listed.isMarked()) {
                 liftDeletionMark(listed);
             }
             TopicIdPartition partition = CountedSegments.named(listed, topics);

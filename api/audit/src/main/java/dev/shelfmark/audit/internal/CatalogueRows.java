@@ -147,7 +147,10 @@ public record CatalogueRows(CatalogueListing listing, Runnable beforeEachRequest
                             kinds.iterator(),
                             kept -> reporting(scanned.segments(kept), partition.key())
                                     .iterator());
-                    return new PartitionRows(partition, stored.map(row -> DeletionMark.applyTo(row, partition)));
+                    return new PartitionRows(
+                            partition,
+                            stored.map(row ->
+                                    partition.isMarked() ? DeletionMark.covered(row, partition.version()) : row));
                 })
                 .iterator();
     }
@@ -158,7 +161,7 @@ public record CatalogueRows(CatalogueListing listing, Runnable beforeEachRequest
      */
     Iterator<PartitionRows> segments(List<ListedPartition> partitions, Conditions conditions) {
         Optional<Kept> kept = conditions.searchable();
-        Predicate<ListedPartition> byStore = partition -> kept.isPresent() && !DeletionMark.isOn(partition);
+        Predicate<ListedPartition> byStore = partition -> kept.isPresent() && !partition.isMarked();
         Iterator<Pages<SegmentRecord>> searched = scan().search(
                         keys(partitions.stream().filter(byStore).toList()),
                         kept.orElse(Kept.LIVE),

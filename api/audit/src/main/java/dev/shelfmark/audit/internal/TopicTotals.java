@@ -5,7 +5,6 @@ import dev.shelfmark.audit.Partition;
 import dev.shelfmark.audit.PartitionTotals;
 import dev.shelfmark.audit.Segment;
 import dev.shelfmark.audit.Topic;
-import dev.shelfmark.catalogue.rules.DeletionMark;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.admin.ListedPartition;
@@ -41,7 +40,7 @@ final class TopicTotals {
     /** Lets the store compute the totals where it can, and reads the rows of the remaining partitions. */
     List<Topic> fromStore() {
         Map<Boolean, List<ListedPartition>> byStore = partitions.stream()
-                .collect(Collectors.partitioningBy(each -> conditions.fitTotalsOfStore() && !DeletionMark.isOn(each)));
+                .collect(Collectors.partitioningBy(each -> conditions.fitTotalsOfStore() && !each.isMarked()));
         rows.addUp(byStore.getOrDefault(true, List.of()), conditions.criteria(), newSinceMs, this::add);
         addRows(byStore.getOrDefault(false, List.of()), (partition, record) -> {});
         return topics();

@@ -6,7 +6,6 @@ import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StateChangeReason;
-import dev.shelfmark.store.admin.ListedPartition;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.Map;
@@ -31,16 +30,6 @@ public final class DeletionMark {
 
     public static boolean isOn(PartitionSummary summary) {
         return summary.deletion() == PartitionDeletion.ALL_SEGMENTS_IN_DELETION;
-    }
-
-    /** Whether a partition had the mark when it was listed. */
-    public static boolean isOn(ListedPartition partition) {
-        return partition.deletion() == PartitionDeletion.ALL_SEGMENTS_IN_DELETION;
-    }
-
-    /** Returns a segment as it appears under the mark, if its partition had the mark when it was listed. */
-    public static SegmentRecord applyTo(SegmentRecord segment, ListedPartition partition) {
-        return isOn(partition) ? covered(segment, partition.version()) : segment;
     }
 
     /**

@@ -36,4 +36,9 @@ public record ListedPartition(
                 summary.deletion(),
                 summary.stamp());
     }
+
+    /** Whether the partition had the deletion mark when it was listed. */
+    public boolean isMarked() {
+        return deletion == PartitionDeletion.ALL_SEGMENTS_IN_DELETION;
+    }
 }

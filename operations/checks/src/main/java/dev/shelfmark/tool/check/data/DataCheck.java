@@ -114,8 +114,8 @@ public final class DataCheck implements AutoCloseable {
         return Streams.stream(listing.segments(partition.key(), CatalogueListing.Kept.LIVE)
                         .onUnreadable(row -> {})
                         .beforeEachPage(context::requireRunning))
-                .filter(row -> DeletionMark.applyTo(row, partition).finished()
-                        && depths.apply(row.segmentId()) != Depth.NOTHING);
+                .filter(row ->
+                        row.finished() && !partition.isMarked() && depths.apply(row.segmentId()) != Depth.NOTHING);
     }
 
     private Optional<SegmentFault> read(ListedPartition partition, SegmentRecord row) {

@@ -230,8 +230,9 @@ public final class Topics {
      */
     private void markRecentIfChanged(PartitionKey key, List<SegmentRecord> stored, CheckOptions options, Instant now) {
         ListedPartition summary = Objects.requireNonNull(partitions.get(key));
-        List<SegmentRecord> rows =
-                stored.stream().map(row -> DeletionMark.applyTo(row, summary)).toList();
+        List<SegmentRecord> rows = stored.stream()
+                .map(row -> summary.isMarked() ? DeletionMark.covered(row, summary.version()) : row)
+                .toList();
         TopicExistence existence = TopicExistence.ofDeletedTopic(rows, options, now);
         // The most recently changed partition determines the status of the whole topic.
         if (existence == TopicExistence.RECENTLY_DELETED || isOfDeletedTopic(key)) {
