@@ -35,6 +35,7 @@ final class DocumentedClassesTest {
             "JmxReporter",
             "ListOffsets",
             "LogEndOffset",
+            "OffsetsForLeaderEpoch",
             "RemoteDeleteLagSegments",
             "RemoteLogSizeBytes",
             "RetentionSizeInPercent",
