@@ -41,7 +41,7 @@ final class InstallationTest {
             thePrintedBlockIsThatOfThePage(printed, installation.server());
             onlyTheirFilesHoldThePasswords(installation, printed, directory);
             installation.shell("bin/shelfmark state --brokers --config owner.properties", "");
-            publicSchemaIsClosedOrNamed(installation.server(), printed);
+            publicSchemaIsLeftAlone(installation.server(), printed);
             assertThatThrownBy(() -> installation.createDatabaseAndRoles("by_hand"))
                     .hasMessageContaining("is already used in the database kafka");
             aSecondInstallationCannotTouchTheFirst(installation);
@@ -214,13 +214,11 @@ final class InstallationTest {
         }
     }
 
-    /** Up to PostgreSQL 14 the schema belongs to the superuser, and a revoke by anybody else has no effect. */
-    private static void publicSchemaIsClosedOrNamed(LocalPostgres server, String printed) {
-        boolean open = server.query("kafka", "select has_schema_privilege('shelfmark_broker', 'public', 'create')")
-                .contains("t");
-        assertThat(printed.contains("only its owner postgres can change that"))
-                .as(printed)
-                .isEqualTo(open);
+    /** Up to PostgreSQL 14, every role may create objects in the schema public, and other applications may rely on that. */
+    private static void publicSchemaIsLeftAlone(LocalPostgres server, String printed) {
+        String isOpen = "select has_schema_privilege('public', 'public', 'create')";
+        assertThat(server.query("kafka", isOpen)).isEqualTo(server.query("postgres", isOpen));
+        assertThat(printed).doesNotContain("schema public");
     }
 
     private static void theSqlOfThePageWorks(Installation installation) throws IOException {
