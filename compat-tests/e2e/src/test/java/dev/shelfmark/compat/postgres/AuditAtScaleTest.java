@@ -199,11 +199,12 @@ final class AuditAtScaleTest {
 
             addPartitionsOfOneSegment(small, 1_000);
             long ofOneThousand = requestsOfCheck(small, 1_000);
-            // One request finds the clusters, and another makes sure that they are not outdated.
-            assertThat(requestsOfTopics(small, 1_000)).isEqualTo(2 + 2);
+            // One request finds the clusters. Five more look for warnings: they list the clusters, and read the
+            // record, the coordination state, the heartbeats and the server's status.
+            assertThat(requestsOfTopics(small, 1_000)).isEqualTo(1 + 5 + 2);
             addPartitionsOfOneSegment(small, 9_000);
             long ofTenThousand = requestsOfCheck(small, 10_000);
-            assertThat(requestsOfTopics(small, 10_000)).isEqualTo(2 + 2 * 10);
+            assertThat(requestsOfTopics(small, 10_000)).isEqualTo(1 + 5 + 2 * 10);
 
             assertThat(ofOneThousand).isLessThan(20);
             assertThat(requestsOfCheck(small, new PartitionFilter(null, "topic-5000", Set.of()), 1))
