@@ -801,9 +801,10 @@ class ScenariosTest {
                 .isEmpty();
         KafkaThread.READER.enter();
         assertThatThrownBy(() -> leader.plugin.remoteLogSegmentMetadata(partition.id, epoch, offset))
-                .hasMessageContaining("has not polled");
+                .hasMessageContaining("has yet to check");
 
-        run(10);
+        // The refusal has asked for a poll, so the consumer need not wait for the next regular one.
+        loop.runFor(Duration.ofMillis(1));
         KafkaThread.READER.enter();
         assertThat(leader.plugin.remoteLogSegmentMetadata(partition.id, epoch, offset))
                 .isPresent();

@@ -6,7 +6,6 @@ import dev.shelfmark.errors.LogThrottle;
 import dev.shelfmark.plugin.broker.EpochOffset;
 import dev.shelfmark.plugin.broker.LocalLogs;
 import dev.shelfmark.plugin.broker.LocalLogs.LogStart;
-import dev.shelfmark.plugin.failover.Failover;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
@@ -18,8 +17,8 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,22 +36,15 @@ public final class GapPassage {
     private static final Logger LOG = LoggerFactory.getLogger(GapPassage.class);
 
     private final SegmentCatalogue catalogue;
-    private final Failover failover;
-    private final BooleanSupplier isPollOverdue;
+    private final Predicate<PartitionKey> mayLackRows;
     private final LocalLogs logs;
     private final Runnable onPassed;
     private final LogThrottle warnings = new LogThrottle(Duration.ofMinutes(10));
 
-    /** @param isPollOverdue whether this broker may have missed a repair's lock for as long as the repair waits */
     public GapPassage(
-            SegmentCatalogue catalogue,
-            Failover failover,
-            BooleanSupplier isPollOverdue,
-            LocalLogs logs,
-            Runnable onPassed) {
+            SegmentCatalogue catalogue, Predicate<PartitionKey> mayLackRows, LocalLogs logs, Runnable onPassed) {
         this.catalogue = catalogue;
-        this.failover = failover;
-        this.isPollOverdue = isPollOverdue;
+        this.mayLackRows = mayLackRows;
         this.logs = logs;
         this.onPassed = onPassed;
     }
@@ -77,12 +69,8 @@ public final class GapPassage {
                     null);
         }
         PartitionIndex index = catalogue.confirmedIndex(key);
-        if (failover.mayLackRows(key)) {
-            throw doubt(key, "it is quarantined, or has not been compared with this broker's log yet", null);
-        }
-        // A repair recounts the summary before it restores the rows, so only its lock shows that they are missing.
-        if (isPollOverdue.getAsBoolean()) {
-            throw doubt(key, "this broker has not polled the database lately", null);
+        if (mayLackRows.test(key)) {
+            throw doubt(key, "it is quarantined, or this broker has yet to check that", null);
         }
         if (isExpiring(index, log, asked)) {
             return Optional.empty();

@@ -5,7 +5,9 @@ import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.plugin.failover.Failover;
 import dev.shelfmark.plugin.guard.DatabaseCheck;
 import dev.shelfmark.store.PartitionKey;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.Future;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
@@ -31,6 +33,21 @@ public record CallGate(
         DatabaseCheck databaseCheck,
         ClusterWatch watch,
         Failover failover) {
+
+    /** Less than the 30 s for which a repair waits until brokers have seen its lock. */
+    private static final Duration OVERDUE = Duration.ofSeconds(20);
+
+    /**
+     * Whether a partition may lack rows that its summary does not count. A repair recounts the summary before it restores
+     * the rows, so only its lock shows that, and an overdue poll is made up for at once.
+     */
+    public boolean mayLackRows(PartitionKey key, long nowNanos) {
+        if (lease.age(nowNanos).compareTo(OVERDUE) > 0) {
+            Future<?> unused = watch.nextPoll();
+            return true;
+        }
+        return failover.mayLackRows(key);
+    }
 
     /** Returns why a read must fail now; empty if it may go ahead. */
     public Optional<String> readRefusal(long nowNanos) {

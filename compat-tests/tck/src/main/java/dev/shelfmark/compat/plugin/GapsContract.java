@@ -222,7 +222,7 @@ public abstract class GapsContract extends PluginContract {
 
         writeLog(400, "0 0");
 
-        assertRefused(broker, 0, 100, "has not been compared");
+        assertRefused(broker, 0, 100, "has yet to check");
     }
 
     @Test
