@@ -129,9 +129,7 @@ final class BackupFiles {
 
     private void thinOut(SettingsBackup backup, Path spared) {
         long nowMs = backup.takenAtMs();
-        ToIntFunction<Run> shorterLogs =
-                run -> Shrinkage.shorterLogs(backup, BackupRuns.tryToRead(run.path(), messages))
-                        .size();
+        ToIntFunction<Run> shorterLogs = run -> Shrinkage.lostLogs(backup, BackupRuns.tryToRead(run.path(), messages));
         Stream.concat(
                         Thinning.surplus(runs.dated(), nowMs, shorterLogs).stream()
                                 .map(Run::path),

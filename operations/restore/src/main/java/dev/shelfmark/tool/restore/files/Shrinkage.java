@@ -44,8 +44,18 @@ public final class Shrinkage {
         return found;
     }
 
+    /** Counts the other run's logs that are shorter in {@code backup}, or all if the controllers have lost every topic. */
+    public static int lostLogs(SettingsBackup backup, SettingsBackup other) {
+        return Collections.disjoint(
+                        backup.topicsById().keySet(), other.topicsById().keySet())
+                ? other.topics().stream()
+                        .mapToInt(topic -> topic.partitions().size())
+                        .sum()
+                : shorterLogs(backup, other).size();
+    }
+
     /** Returns a phrase for each log that ends earlier in {@code backup} than in the other one. */
-    public static List<String> shorterLogs(SettingsBackup backup, SettingsBackup other) {
+    private static List<String> shorterLogs(SettingsBackup backup, SettingsBackup other) {
         List<String> shorter = new ArrayList<>();
         Map<String, Topic> byId = backup.topicsById();
         for (Topic theirs : other.topics()) {
