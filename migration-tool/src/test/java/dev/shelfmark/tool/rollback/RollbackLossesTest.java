@@ -652,7 +652,7 @@ class RollbackLossesTest extends MigratingCluster {
 
         Result stopped = rollback(GAP);
         assertThat(assertStopped(stopped)).contains("Stop billing, and reset");
-        assertThat(stopped.err()).contains("ends at offset 20");
+        assertThat(stopped.err()).contains("must be reset to offset 20");
 
         shell.brokers.groups.commit("billing", orders.topicPartition(), 20);
         rollback(GAP).exits(0);

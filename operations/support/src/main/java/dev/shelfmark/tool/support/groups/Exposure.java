@@ -110,9 +110,10 @@ record Exposure(Group group, TopicPartition partition, long offset, long resumes
         if (!range.isReadable()) {
             return ", and would reach a gap at offset " + range.start();
         }
-        return (range.remedy() == Remedy.READ_ON
-                        ? ", and must read up to offset "
-                        : ", before a gap that ends at offset ")
-                + range.end();
+        return switch (range.remedy()) {
+            case READ_ON -> ", and must read up to offset " + range.end();
+            case MOVE_BY_HAND -> ", and must be reset to offset " + range.end();
+            default -> ", before a gap that ends at offset " + range.end();
+        };
     }
 }

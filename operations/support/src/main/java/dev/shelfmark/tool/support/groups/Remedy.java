@@ -9,7 +9,7 @@ public enum Remedy {
     STOP("Stop %s now. A consumer that waits for a lost segment also floods the leader's log"),
     MOVE_FIRST("Run the command with --yes, which moves %s to the records that can still be read"),
     MOVE_BY_HAND(
-            "Stop %s, and reset the offset to the end of the gap (docs/guides/repair.md#move-consumers-past-a-gap)"),
+            "Stop %s, and reset only the offsets for which a line above says so (docs/guides/repair.md#move-consumers-past-a-gap)"),
     READ_ON("Let %s read up to the offset shown above"),
     FAIL_THERE("Give %s auto.offset.reset=none, and then use the option above, because no group can get past these"
             + " offsets now (docs/guides/repair.md#move-consumers-past-a-gap)"),
