@@ -339,7 +339,8 @@ class RollbackLossesTest extends MigratingCluster {
         assertThat(rollback().exits(1).err()).containsSubsequence("'shelfmark clean'", "Type 'yes'");
         shell.typed = null;
 
-        String clean = "clean --bootstrap-server broker:9092 --plan " + bucket.resolveSibling("plan");
+        // Without a locale, the names of the other topics cannot be those of folders.
+        String clean = "clean --topic orders --bootstrap-server broker:9092 --plan " + bucket.resolveSibling("plan");
         shell.runConfigured(clean).exits(0);
         shell.runConfigured(clean + " --yes").exits(0);
         rollback().exits(0);

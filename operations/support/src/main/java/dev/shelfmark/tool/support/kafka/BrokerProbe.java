@@ -101,7 +101,7 @@ record BrokerProbe(String host, int port, @Nullable IOException failure) {
             return direct.send(
                             new Node(-1, host, port),
                             new MetadataRequest.Builder(List.of(), false),
-                            Duration.ofMillis(CONNECT_MS + ANSWER_MS))
+                            Duration.ofMillis(ANSWER_MS))
                     .map(response -> ((MetadataResponse) response)
                             .brokers().stream()
                                     .limit(MOST_ADVERTISED)

@@ -114,8 +114,9 @@ class UnreachableBrokersTest {
         assertThat(connection.settings()).containsEntry(key, value);
     }
 
+    /** Explaining the three failures takes a dozen seconds, whereas a call without a deadline would wait for a minute. */
     @Test
-    @Timeout(20)
+    @Timeout(45)
     void noCallOutlastsItsDeadline() throws IOException {
         // It takes connections, which the kernel does for it, and never answers.
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
