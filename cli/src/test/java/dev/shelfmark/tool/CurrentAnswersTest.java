@@ -60,7 +60,7 @@ final class CurrentAnswersTest {
                         4,
                         4,
                         OptionalLong.of(100),
-                        3_000));
+                        OptionalLong.of(3_000)));
         shell.brokers.latestTiered.put(id.topicPartition(), 1L);
         shell.registered(OTHER);
         new AuditFixture(shell.store(), new PartitionKey(OTHER, new UUID(9, 9), 0), "orders")

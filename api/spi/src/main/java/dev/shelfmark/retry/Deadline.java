@@ -2,6 +2,8 @@ package dev.shelfmark.retry;
 
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** The time at which a caller gives up, measured by a {@link Ticker}. */
 public record Deadline(long atNanos, Ticker ticker) {
@@ -45,12 +47,16 @@ public record Deadline(long atNanos, Ticker ticker) {
      * @return whether the condition has held
      */
     public boolean await(Duration pause, BooleanSupplier condition) {
-        while (!condition.getAsBoolean()) {
-            if (passed() || Thread.currentThread().isInterrupted()) {
-                return false;
-            }
+        return poll(pause, condition::getAsBoolean, holds -> holds);
+    }
+
+    /** Looks until the result is as wanted, the deadline passes, or the thread is interrupted, and returns the last result. */
+    public <T> T poll(Duration pause, Supplier<T> look, Predicate<T> isWanted) {
+        T result = look.get();
+        while (!isWanted.test(result) && !passed() && !Thread.currentThread().isInterrupted()) {
             ticker.sleep(pause);
+            result = look.get();
         }
-        return true;
+        return result;
     }
 }

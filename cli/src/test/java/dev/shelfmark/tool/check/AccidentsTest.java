@@ -81,7 +81,16 @@ final class AccidentsTest extends TieredCluster {
         TopicInfo topic = MemoryBrokers.tiered(TOPIC, settings);
         shell.brokers.logs.put(
                 partition,
-                new PartitionLog(partition.topicPartition(), topic, 3, start, 100, 300, 300, OptionalLong.of(0), -1));
+                new PartitionLog(
+                        partition.topicPartition(),
+                        topic,
+                        3,
+                        start,
+                        100,
+                        300,
+                        300,
+                        OptionalLong.of(0),
+                        OptionalLong.of(-1)));
     }
 
     /** Returns the kinds that {@code check} reports, after making sure that the managers, {@code assess} and {@code explain} agree. */
@@ -330,7 +339,7 @@ final class AccidentsTest extends TieredCluster {
                         100,
                         9_000,
                         OptionalLong.empty(),
-                        0));
+                        OptionalLong.of(0)));
 
         assertThat(kinds()).containsExactly("NOT_EXAMINED");
     }
@@ -396,8 +405,8 @@ final class AccidentsTest extends TieredCluster {
         localStart(300);
         shell.brokers.logs.computeIfPresent(
                 partition,
-                (id, log) ->
-                        new PartitionLog(log.partition(), log.topic(), 3, 0, 300, 300, 300, OptionalLong.of(0), -1));
+                (id, log) -> new PartitionLog(
+                        log.partition(), log.topic(), 3, 0, 300, 300, 300, OptionalLong.of(0), OptionalLong.of(-1)));
         Path report = directory.resolve("report.html");
 
         shell.configure("bucket=" + directory.resolve("missing"));

@@ -97,7 +97,16 @@ final class StandstillTest extends TieredCluster {
         TopicPartition partition = new TopicPartition(TOPIC, 7);
         shell.brokers.logs.put(
                 new TopicIdPartition(KafkaMapping.uuid(orders.key().topicId()), partition),
-                new PartitionLog(partition, MemoryBrokers.tiered(TOPIC), 1, 0, 100, 110, 110, OptionalLong.of(100), 0));
+                new PartitionLog(
+                        partition,
+                        MemoryBrokers.tiered(TOPIC),
+                        1,
+                        0,
+                        100,
+                        110,
+                        110,
+                        OptionalLong.of(100),
+                        OptionalLong.of(0)));
     }
 
     static Stream<Way> ways() {

@@ -184,7 +184,7 @@ final class ExplainWithoutStoreTest {
                         310,
                         310,
                         bytes < 0 ? OptionalLong.empty() : OptionalLong.of(bytes),
-                        NOW));
+                        OptionalLong.of(NOW)));
     }
 
     /** Reports the start of an upload of 100 offsets, and then these states. */

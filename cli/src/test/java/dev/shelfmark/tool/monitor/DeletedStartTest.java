@@ -173,8 +173,8 @@ final class DeletedStartTest extends WatchedTopic {
     void aLeaderThatMissesARequestIsStillReported(int missedRequest, int leader) {
         deleteTwoOfTenSegments();
         PartitionLog log = Objects.requireNonNull(shell.brokers.logs.get(partition.id));
-        PartitionLog silent =
-                new PartitionLog(log.partition(), log.topic(), leader, -1, -1, -1, -1, OptionalLong.empty(), -1);
+        PartitionLog silent = new PartitionLog(
+                log.partition(), log.topic(), leader, -1, -1, -1, -1, OptionalLong.empty(), OptionalLong.of(-1));
         AtomicInteger requests = new AtomicInteger();
         shell.brokers.onLogs =
                 () -> shell.brokers.logs.put(partition.id, requests.incrementAndGet() == missedRequest ? silent : log);

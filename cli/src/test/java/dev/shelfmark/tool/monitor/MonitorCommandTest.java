@@ -400,7 +400,9 @@ final class MonitorCommandTest extends WatchedTopic {
         gone.tier(1);
         PartitionLog log = Objects.requireNonNull(shell.brokers.logs.get(gone.id));
         shell.brokers.logs.put(
-                gone.id, new PartitionLog(log.partition(), log.topic(), 4, -1, -1, -1, -1, OptionalLong.empty(), -1));
+                gone.id,
+                new PartitionLog(
+                        log.partition(), log.topic(), 4, -1, -1, -1, -1, OptionalLong.empty(), OptionalLong.of(-1)));
         shell.brokers.onLogs = () -> shell.brokers.topics.remove(gone.id.topicId());
 
         assertThat(kindsOf(Manager.SHELFMARK, "check --quick")).isEmpty();

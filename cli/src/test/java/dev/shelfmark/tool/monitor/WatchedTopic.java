@@ -103,7 +103,16 @@ abstract class WatchedTopic extends TieredCluster {
                 TopicIdPartition empty = new TopicIdPartition(id.topicId(), other, name);
                 shell.brokers.logs.putIfAbsent(
                         empty,
-                        new PartitionLog(empty.topicPartition(), topic, leader, 0, 0, 0, 0, OptionalLong.of(0), -1));
+                        new PartitionLog(
+                                empty.topicPartition(),
+                                topic,
+                                leader,
+                                0,
+                                0,
+                                0,
+                                0,
+                                OptionalLong.of(0),
+                                OptionalLong.of(-1)));
             }
             publish();
         }
@@ -211,7 +220,7 @@ abstract class WatchedTopic extends TieredCluster {
                             stable < 0 ? end : stable,
                             end,
                             OptionalLong.of(waitingBytes + (tieredEnd - localStart) / 100 * SEGMENT),
-                            newestMs));
+                            OptionalLong.of(newestMs)));
         }
     }
 

@@ -369,7 +369,16 @@ final class PartitionRepairTest extends TieredCluster {
         TopicPartition partition = new TopicPartition(TOPIC, 7);
         shell.brokers.putLog(
                 new TopicIdPartition(KafkaMapping.uuid(orders.key().topicId()), partition),
-                new PartitionLog(partition, MemoryBrokers.tiered(TOPIC), 1, 0, 200, 210, 210, OptionalLong.of(100), 0));
+                new PartitionLog(
+                        partition,
+                        MemoryBrokers.tiered(TOPIC),
+                        1,
+                        0,
+                        200,
+                        210,
+                        210,
+                        OptionalLong.of(100),
+                        OptionalLong.of(0)));
         String explain = "explain orders --output json" + BROKERS;
         assertThat(shell.runConfigured(explain).values("kind")).contains("GAP");
 

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.assess;
 
+import com.google.common.collect.Maps;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.tool.check.BucketComparison;
@@ -15,6 +16,7 @@ import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
 import dev.shelfmark.tool.support.kafka.LogRange;
@@ -68,17 +70,15 @@ record Assessor(Brokers kafka, MetadataTopicCopy copy, ToolContext context, Prog
 
         trial.unreadableRecords().ifPresent(obstacles::add);
 
-        Map<PartitionKey, LogRange> logs =
-                checker.topics().logs(checker.topics().listed().keySet());
+        Map<PartitionKey, Long> starts = Maps.transformValues(
+                Answer.onlyKnown(checker.topics().logs(checker.topics().listed().keySet())), LogRange::start);
         List<LiveTotals> partitions = new ArrayList<>();
         // Read the store directly, without catching up, so that the totals agree with the counts of events.
         copy.store()
                 .listing()
                 .partitions(kafka.clusterId())
-                .forEach(partition -> partitions.add(LiveTotals.read(
-                        copy.store(),
-                        partition,
-                        logs.getOrDefault(partition.key(), LogRange.UNKNOWN).start())));
+                .forEach(partition -> partitions.add(
+                        LiveTotals.read(copy.store(), partition, starts.getOrDefault(partition.key(), 0L))));
         Assessment.Counts counts = counts(partitions, readTime);
         List<Assessment.BrokerHeap> heaps = Estimates.heaps(kafka.clusterId(), layout, partitions);
         Assessment assessment = new Assessment(

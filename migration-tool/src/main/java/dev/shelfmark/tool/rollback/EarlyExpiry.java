@@ -6,6 +6,7 @@ import dev.shelfmark.tool.migrate.run.Migration;
 import dev.shelfmark.tool.migrate.run.TopicRules;
 import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import dev.shelfmark.tool.support.log.CountedLog;
@@ -49,8 +50,8 @@ record EarlyExpiry(Migration run, CountedSegments counted) {
                 .filter(overlap -> overlap.bytesOfSecondCopies() > 0
                         && isLimited(topics.get(overlap.partition().topicId())))
                 .collect(ImmutableMap.toImmutableMap(Overlap::partition, overlap -> overlap));
-        Map<TopicIdPartition, PartitionLog> logs = run.kafka.logs(
-                limited.keySet().stream().map(TopicIdPartition::topic).collect(Collectors.toSet()));
+        Map<TopicIdPartition, PartitionLog> logs = Answer.onlyKnown(run.kafka.logs(
+                limited.keySet().stream().map(TopicIdPartition::topic).collect(Collectors.toSet())));
         Map<String, Excess> needs = new TreeMap<>();
         counted.readEach(List.copyOf(limited.keySet()), (partition, rows) -> {
             Overlap overlap = Objects.requireNonNull(limited.get(partition));

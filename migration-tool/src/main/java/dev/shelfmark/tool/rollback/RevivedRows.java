@@ -42,10 +42,10 @@ final class RevivedRows {
     }
 
     void add(TopicIdPartition partition, List<SegmentRecord> segments) {
-        long start =
-                logs.getOrDefault(partition.topicPartition(), LogRange.UNKNOWN).start();
-        List<SegmentRecord> below =
-                segments.stream().filter(row -> row.endOffset() < start).toList();
+        LogRange log = logs.get(partition.topicPartition());
+        List<SegmentRecord> below = segments.stream()
+                .filter(row -> log != null && row.endOffset() < log.start())
+                .toList();
         if (!below.isEmpty()) {
             expired.put(partition, below);
         }

@@ -86,7 +86,17 @@ final class UntidyHistoryTest extends TieredCluster {
         shell.brokers.localStarts.put(id, localStart);
         shell.brokers.latestTiered.put(id.topicPartition(), latestTiered);
         shell.brokers.logs.put(
-                id, new PartitionLog(id.topicPartition(), topic, 1, 0, localStart, 900, 900, OptionalLong.empty(), -1));
+                id,
+                new PartitionLog(
+                        id.topicPartition(),
+                        topic,
+                        1,
+                        0,
+                        localStart,
+                        900,
+                        900,
+                        OptionalLong.empty(),
+                        OptionalLong.of(-1)));
     }
 
     private void nameTheBucket() throws IOException {
@@ -259,7 +269,16 @@ final class UntidyHistoryTest extends TieredCluster {
         leaderHas(7, 0, 99, topic);
         shell.brokers.logs.put(
                 partition,
-                new PartitionLog(partition.topicPartition(), topic, 1, 0, 0, 900, 900, OptionalLong.of(1000), -1));
+                new PartitionLog(
+                        partition.topicPartition(),
+                        topic,
+                        1,
+                        0,
+                        0,
+                        900,
+                        900,
+                        OptionalLong.of(1000),
+                        OptionalLong.of(-1)));
         shell.brokers.replicas = List.of(1, 2);
         shell.brokers.replicaSizes.put(
                 partition.topicPartition(), follower < 0 ? Map.of(1, 1000L) : Map.of(1, 1000L, 2, follower));

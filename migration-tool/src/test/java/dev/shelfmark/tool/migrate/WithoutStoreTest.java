@@ -58,7 +58,15 @@ final class WithoutStoreTest extends MigratingCluster {
             shell.brokers.logs.put(
                     partition,
                     new PartitionLog(
-                            partition.topicPartition(), topic, 1, 0, 0, 1000, 1000, OptionalLong.of(1 << 20), 0));
+                            partition.topicPartition(),
+                            topic,
+                            1,
+                            0,
+                            0,
+                            1000,
+                            1000,
+                            OptionalLong.of(1 << 20),
+                            OptionalLong.of(0)));
         }
         // Without the remedies, which differ on purpose.
         String check =

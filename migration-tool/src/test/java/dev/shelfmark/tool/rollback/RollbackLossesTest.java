@@ -84,7 +84,7 @@ class RollbackLossesTest extends MigratingCluster {
                         905,
                         905,
                         onDisk < 0 ? OptionalLong.empty() : OptionalLong.of(onDisk),
-                        -1));
+                        OptionalLong.of(-1)));
     }
 
     private SegmentRecord tier(long start, long end) {

@@ -81,13 +81,13 @@ public final class MissingOffsets {
                 unknown.values().stream().map(TopicIdPartition::topicPartition).collect(Collectors.toSet());
         Map<TopicPartition, LogRange> logs = Answer.onlyKnown(leaders.ranges(names));
         var epochEnds = LeaderLog.endsOf(leaders, names);
-        unknown.forEach((key, partition) -> tiered.computeIfPresent(
-                partition,
-                (same, offsets) -> Coverage.expectedBy(
-                        offsets,
-                        Objects.requireNonNull(summaries.get(key)),
-                        logs.getOrDefault(partition.topicPartition(), LogRange.UNKNOWN),
-                        epochEnds.apply(partition.topicPartition()))));
+        unknown.forEach((key, partition) -> tiered.computeIfPresent(partition, (same, offsets) -> {
+            LogRange log = logs.get(partition.topicPartition());
+            PartitionSummary summary = Objects.requireNonNull(summaries.get(key));
+            return log == null
+                    ? offsets
+                    : Coverage.expectedBy(offsets, summary, log, epochEnds.apply(partition.topicPartition()));
+        }));
         return Coverage.gaps(leaders, run.clusterId, run.store, tiered);
     }
 
@@ -177,7 +177,9 @@ public final class MissingOffsets {
                 .distinct()
                 .toList();
         List<String> expiring = onDisk.stream()
-                .filter(topic -> missing.logsOf(topic).stream().anyMatch(log -> expiresLocally(log.topic())))
+                .filter(topic -> missing.logsOf(topic).stream()
+                        .anyMatch(log ->
+                                log.map(known -> expiresLocally(known.topic())).orElse(true)))
                 .toList();
         if (!expiring.isEmpty()) {
             run.progress.warning("the records are safe only while the next command's settings stay in force. "
@@ -226,9 +228,11 @@ public final class MissingOffsets {
     }
 
     /** Turning tiering off deletes the tiered segments of all of a topic's partitions, so each of them counts. */
-    private static boolean isWhollyOnDisk(List<PartitionLog> logs) {
+    private static boolean isWhollyOnDisk(List<Answer<PartitionLog>> logs) {
         return !logs.isEmpty()
-                && logs.stream().allMatch(log -> log.localStart() >= 0 && log.localStart() <= log.start());
+                && logs.stream()
+                        .allMatch(log -> log.map(known -> known.localStart() <= known.start())
+                                .orElse(false));
     }
 
     /**
@@ -236,18 +240,20 @@ public final class MissingOffsets {
      * sizes first, so that a follower which merely trails a busy leader has time to catch up.
      */
     private static boolean followersHaveAsMuch(Migration run, String topic) {
-        Collection<PartitionLog> leaders = run.kafka.logs(Set.of(topic)).values();
+        Collection<Answer<PartitionLog>> leaders = run.kafka.logs(Set.of(topic)).values();
         Map<TopicPartition, Map<Integer, Long>> sizes = run.kafka.replicaSizes(topic);
         Map<TopicPartition, Assignment> assignments = run.kafka.replicas().assignments(Set.of(topic));
-        return leaders.stream().allMatch(log -> {
-            Assignment assignment = assignments.get(log.partition());
-            List<Integer> assigned = assignment == null ? List.of() : assignment.replicas();
-            // A replica that is out of sync or does not answer has no size, and may have anything.
-            long asLarge = sizes.getOrDefault(log.partition(), Map.of()).values().stream()
-                    .filter(size -> size >= log.bytes().orElse(Long.MAX_VALUE))
-                    .count();
-            return assigned.size() == 1 || (!assigned.isEmpty() && asLarge >= assigned.size());
-        });
+        return leaders.stream()
+                .allMatch(answer -> answer.map(log -> {
+                            Assignment assignment = assignments.get(log.partition());
+                            List<Integer> assigned = assignment == null ? List.of() : assignment.replicas();
+                            // A replica that is out of sync or does not answer has no size, and may have anything.
+                            long asLarge = sizes.getOrDefault(log.partition(), Map.of()).values().stream()
+                                    .filter(size -> size >= log.bytes().orElse(Long.MAX_VALUE))
+                                    .count();
+                            return assigned.size() == 1 || (!assigned.isEmpty() && asLarge >= assigned.size());
+                        })
+                        .orElse(false));
     }
 
     private static void printCommands(Migration run, List<String> topics, String settings) {

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.migrate.preflight;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
@@ -17,7 +18,9 @@ import dev.shelfmark.tool.migrate.run.Migration;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
+import dev.shelfmark.tool.support.kafka.Unknown;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -68,7 +71,7 @@ final class MissingRecords {
 
     private final Migration run;
     private final List<Coverage.Gap> gaps;
-    private final Map<TopicIdPartition, PartitionLog> logs;
+    private final Map<TopicIdPartition, Answer<PartitionLog>> logs;
 
     /** The offsets of the segments that a repair would restore from the bucket. */
     private final Map<PartitionKey, RangeSet<Long>> rebuildable = new HashMap<>();
@@ -135,10 +138,8 @@ final class MissingRecords {
     }
 
     /** Returns the logs of all partitions of a topic that has missing records. */
-    List<PartitionLog> logsOf(String topic) {
-        return logs.values().stream()
-                .filter(log -> log.partition().topic().equals(topic))
-                .toList();
+    List<Answer<PartitionLog>> logsOf(String topic) {
+        return List.copyOf(Maps.filterKeys(logs, id -> id.topic().equals(topic)).values());
     }
 
     /** Returns all missing offsets, ordered by partition and offset. */
@@ -146,8 +147,9 @@ final class MissingRecords {
         List<Part> parts = new ArrayList<>();
         Map<TopicIdPartition, Long> firstCovered = new HashMap<>();
         for (Coverage.Gap gap : gaps) {
-            PartitionLog log = logs.get(gap.partition());
-            long logStart = log == null || log.start() < 0 ? gap.start() : log.start();
+            long logStart = logs.getOrDefault(gap.partition(), Unknown.DELETED.answer())
+                    .map(PartitionLog::start)
+                    .orElse(gap.start());
             boolean beginsLog = gap.start() <= firstCovered.getOrDefault(gap.partition(), logStart);
             if (beginsLog) {
                 firstCovered.put(gap.partition(), gap.end());

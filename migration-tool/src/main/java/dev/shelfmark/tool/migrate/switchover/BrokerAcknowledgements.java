@@ -20,11 +20,14 @@ import dev.shelfmark.tool.support.failure.CommandException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.errors.RetriableException;
 import org.jspecify.annotations.Nullable;
 
@@ -283,32 +286,34 @@ final class BrokerAcknowledgements {
         // revision began before this moment.
         long since = knownSince.computeIfAbsent(record.revision(), unused -> System.nanoTime());
         long began = System.nanoTime();
-        List<String> told = List.of();
-        while (true) {
-            List<Missing> found = missing(record, question, System.nanoTime() - since);
-            if (found.isEmpty()) {
-                return;
-            }
-            List<String> missing = found.stream().map(Missing::line).toList();
-            if (question == Question.OF_THOSE_THAT_SERVE && found.stream().noneMatch(Missing::mayCome)) {
-                throw CommandException.refused(String.join("; ", missing));
-            }
-            List<String> names =
-                    missing.stream().map(line -> line.replaceAll("\\d+ s$", "")).toList();
-            if (!names.equals(told) && System.nanoTime() - began > USUAL_NANOS) {
-                missing.forEach(line -> run.progress.line("waiting: " + line));
-                told = names;
-            }
-            if (run.cancellation.stopped()) {
-                throw CommandException.refused("stopped while waiting: " + String.join("; ", missing));
-            }
-            if (deadline.passed()) {
-                String passed = "the deadline passed: " + String.join("; ", missing);
-                Exception unasked = found.get(0).unasked();
-                throw unasked == null ? CommandException.refused(passed) : CommandException.as(unasked, passed);
-            }
-            Deadline.in(Cancellation.POLL).await(run.cancellation::stopped);
+        Predicate<List<Missing>> isHopeless = found ->
+                question == Question.OF_THOSE_THAT_SERVE && found.stream().noneMatch(Missing::mayCome);
+        Set<String> told = new HashSet<>();
+        List<Missing> left =
+                deadline.poll(Cancellation.POLL, () -> missing(record, question, System.nanoTime() - since), found -> {
+                    if (found.isEmpty() || isHopeless.test(found)) {
+                        return true;
+                    }
+                    // A line that differs only in its count of seconds is no news.
+                    found.stream()
+                            .map(Missing::line)
+                            .filter(line ->
+                                    System.nanoTime() - began > USUAL_NANOS && told.add(line.replaceAll("\\d+ s$", "")))
+                            .forEach(line -> run.progress.line("waiting: " + line));
+                    return run.cancellation.stopped();
+                });
+        if (left.isEmpty()) {
+            return;
         }
+        String missing = left.stream().map(Missing::line).collect(Collectors.joining("; "));
+        if (isHopeless.test(left)) {
+            throw CommandException.refused(missing);
+        } else if (run.cancellation.stopped()) {
+            throw CommandException.refused("stopped while waiting: " + missing);
+        }
+        String passed = "the deadline passed: " + missing;
+        Exception unasked = left.get(0).unasked();
+        throw unasked == null ? CommandException.refused(passed) : CommandException.as(unasked, passed);
     }
 
     private static boolean acknowledges(BrokerHeartbeat beat, ClusterRecord record) {

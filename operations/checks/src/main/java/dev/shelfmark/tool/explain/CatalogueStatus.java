@@ -108,7 +108,10 @@ record CatalogueStatus(
 
     /** Returns whether this status already explains why the leader of a log uploads nothing. */
     boolean blocksUploads(@Nullable PartitionLog log) {
-        return stopsAll || (log != null && (stoppedBrokers.contains(log.leader()) || mayLackRows(log)));
+        return stopsAll
+                || (log != null
+                        && (stoppedBrokers.contains(log.leader())
+                                || mayLackRows(log.partition().partition())));
     }
 
     /** Returns whether the topic's remote figures may be too low. */
@@ -119,13 +122,9 @@ record CatalogueStatus(
     }
 
     /** Returns whether a gap between a partition's rows says nothing about its records. */
-    boolean mayLackRows(PartitionLog log) {
-        return isQuarantined(log) || mayLackAnyRow;
-    }
-
-    private boolean isQuarantined(PartitionLog log) {
-        return statements.stream()
-                .anyMatch(why -> why.kind() == FindingType.QUARANTINED
-                        && why.warnsAbout(log.partition().partition()));
+    boolean mayLackRows(int partition) {
+        return mayLackAnyRow
+                || statements.stream()
+                        .anyMatch(why -> why.kind() == FindingType.QUARANTINED && why.warnsAbout(partition));
     }
 }

@@ -18,9 +18,7 @@ record DiskExplainer(PartitionFacts partition, PartitionLog log, Instant now) {
     /** Tells when the leader deletes the oldest segment that is both tiered and on its disk. */
     Optional<PartitionNote> tieredCopies() {
         return partition.segmentsIn(SegmentState.COPY_SEGMENT_FINISHED).stream()
-                .filter(segment -> log.localStart() >= 0
-                        && segment.endOffset() >= log.localStart()
-                        && segment.endOffset() < log.end())
+                .filter(segment -> segment.endOffset() >= log.localStart() && segment.endOffset() < log.end())
                 .findFirst()
                 .map(this::explainOldest);
     }

@@ -9,6 +9,7 @@ import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
+import dev.shelfmark.tool.support.kafka.Unknown;
 import dev.shelfmark.tool.support.log.UploadProgress;
 import dev.shelfmark.tool.support.log.UploadProgress.Stall;
 import java.time.Duration;
@@ -26,24 +27,27 @@ record PartitionExplainer(PartitionFacts partition, Instant now, Duration stalle
     /** Tells why the newest records are not tiered. Empty if damage or the topic's settings explain that. */
     Optional<PartitionNote> uploads(@Nullable Brokers brokers) {
         PartitionLog log = partition.log();
-        if (partition.damaged() || (log != null && !log.topic().uploadsEnabled())) {
+        TopicInfo settings = partition.settings();
+        if (partition.damaged() || (settings != null && !settings.uploadsEnabled())) {
             return Optional.empty();
         }
-        Optional<String> whySilent = log == null || log.leader() < 0 ? Optional.empty() : log.whyIncomplete();
-        if (whySilent.isPresent()) {
-            return note(
-                    Situation.NO_LEADER,
-                    0,
-                    "the state of the uploads is unknown, because " + whySilent.get() + ".",
-                    "");
+        Unknown unknown = partition.whyLogIsUnknown();
+        if (unknown != null) {
+            return unknown.cause() == Unknown.Cause.NO_LEADER
+                    ? note(
+                            Situation.NO_LEADER,
+                            0,
+                            "the partition's leader is not available.",
+                            "Start one of its replicas.")
+                    : note(
+                            Situation.NO_LEADER,
+                            0,
+                            "the state of the uploads is unknown, because " + unknown.why() + ".",
+                            "");
         }
         Optional<Stall> stall = partition.uploads().stall(now, stalledAfter);
         if (stall.isPresent()) {
             return stall.map(this::stalled);
-        }
-        if (log != null && log.leader() < 0) {
-            return note(
-                    Situation.NO_LEADER, 0, "the partition's leader is not available.", "Start one of its replicas.");
         }
         SegmentRecord attempt = partition.uploads().lastAttempt();
         if (attempt != null) {
@@ -78,7 +82,8 @@ record PartitionExplainer(PartitionFacts partition, Instant now, Duration stalle
         }
         long bytes = uploads.waitingBytes();
         String askAgain = "Run this command again in " + Formats.duration(stalledAfter.toMillis()) + ".";
-        boolean hasFutureDate = UploadProgress.isInTheFuture(log.newestMs(), now);
+        boolean hasFutureDate =
+                log.newestMs().stream().anyMatch(newestMs -> UploadProgress.isInTheFuture(newestMs, now));
         boolean inClosedSegments =
                 bytes > log.topic().segmentBytes() || (!hasFutureDate && uploads.hasSegmentClosedByTime(brokers));
         if (uploads.waitsForTransaction() && (inClosedSegments || bytes < 0)) {
@@ -98,7 +103,8 @@ record PartitionExplainer(PartitionFacts partition, Instant now, Duration stalle
                     askAgain);
         }
         if (hasFutureDate) {
-            String text = "a record on disk is dated " + Formats.time(Instant.ofEpochMilli(log.newestMs()))
+            String text = "a record on disk is dated "
+                    + Formats.time(Instant.ofEpochMilli(log.newestMs().orElseThrow()))
                     + ", which is in the future. Kafka measures segment.ms and local.retention.ms from record"
                     + " timestamps, so the active segment may not roll until it reaches segment.bytes ("
                     + Formats.bytes(log.topic().segmentBytes()) + ").";

@@ -8,7 +8,11 @@ import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.check.snapshot.PartitionRows;
 import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
+import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
+import dev.shelfmark.tool.support.kafka.TieredOffsets;
+import dev.shelfmark.tool.support.kafka.TopicInfo;
+import dev.shelfmark.tool.support.kafka.Unknown;
 import dev.shelfmark.tool.support.log.UploadProgress;
 import java.util.List;
 import java.util.Set;
@@ -19,7 +23,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the catalogue and the leader know of a partition.
  *
- * @param log null if the brokers were not asked, or do not have the topic
+ * @param settings null if the brokers were not asked, or do not have the topic
+ * @param log null in the same cases, and if the leader has not answered
+ * @param whyLogIsUnknown null unless the leader was asked in vain
  * @param live the segments that are not deleted, by start offset, without those that are not part of the log
  * @param damaged whether the summary's count of live segments differs from the rows, so that brokers refuse the partition
  * @param isProtected whether the plugin shortens the lists that retention gets
@@ -28,7 +34,9 @@ import org.jspecify.annotations.Nullable;
  */
 record PartitionFacts(
         int number,
+        @Nullable TopicInfo settings,
         @Nullable PartitionLog log,
+        @Nullable Unknown whyLogIsUnknown,
         List<SegmentRecord> live,
         UploadProgress uploads,
         boolean damaged,
@@ -37,7 +45,11 @@ record PartitionFacts(
         long latestTiered) {
 
     static PartitionFacts of(
-            PartitionSnapshot snapshot, @Nullable PartitionLog log, List<Finding> findings, boolean isProtected) {
+            PartitionSnapshot snapshot,
+            @Nullable Answer<PartitionLog> answer,
+            List<Finding> findings,
+            boolean isProtected) {
+        PartitionLog log = answer == null ? null : answer.known().orElse(null);
         PartitionRows rows = snapshot.rows();
         boolean damaged = findings.stream()
                 .map(Finding::cause)
@@ -51,9 +63,18 @@ record PartitionFacts(
                 .toList();
         UploadProgress uploads = new UploadProgress(rows.summary(), rows.all(), log);
         long hiddenFrom = isProtected ? snapshot.unacknowledgedFrom() : Long.MAX_VALUE;
-        long latestTiered = snapshot.tiered() == null ? -1 : snapshot.tiered().latestTiered();
+        TieredOffsets tiered = snapshot.leaderOffsets();
         return new PartitionFacts(
-                snapshot.key().partition(), log, live, uploads, damaged, isProtected, hiddenFrom, latestTiered);
+                snapshot.key().partition(),
+                snapshot.topic().info(),
+                log,
+                answer == null ? null : answer.unknown().orElse(null),
+                live,
+                uploads,
+                damaged,
+                isProtected,
+                hiddenFrom,
+                tiered == null ? -1 : tiered.latestTiered());
     }
 
     /** Returns the live segments in a state, by start offset. */

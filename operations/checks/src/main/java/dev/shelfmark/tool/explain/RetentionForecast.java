@@ -3,6 +3,7 @@ package dev.shelfmark.tool.explain;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
+import dev.shelfmark.tool.support.kafka.TopicInfo;
 import dev.shelfmark.tool.support.log.CountedLog;
 import dev.shelfmark.tool.support.log.RetentionLimits;
 import java.time.Duration;
@@ -32,16 +33,16 @@ record RetentionForecast(
 
         static final Overrides NONE = new Overrides(null, null);
 
-        private RetentionLimits applyTo(@Nullable PartitionLog log) {
-            RetentionLimits own = log == null ? new RetentionLimits(-1, -1) : RetentionLimits.of(log.topic());
+        private RetentionLimits applyTo(@Nullable TopicInfo topic) {
+            RetentionLimits own = topic == null ? new RetentionLimits(-1, -1) : RetentionLimits.of(topic);
             return new RetentionLimits(time == null ? own.ms() : time.toMillis(), bytes == null ? own.bytes() : bytes);
         }
     }
 
     static RetentionForecast of(PartitionFacts partition, Overrides overrides, Instant now) {
         PartitionLog log = partition.log();
-        RetentionLimits limits = overrides.applyTo(log);
-        long start = log == null ? -1 : log.start();
+        RetentionLimits limits = overrides.applyTo(partition.settings());
+        long start = log == null ? 0 : log.start();
         long untiered = partition.uploads().waitingBytes();
         List<SegmentRecord> finished = partition.segmentsIn(SegmentState.COPY_SEGMENT_FINISHED);
         CountedLog counted = partition.isProtected()
@@ -56,7 +57,7 @@ record RetentionForecast(
                 CountedLog.bytesOf(finished) - CountedLog.bytesOf(deleted),
                 cycle.oldestKept(),
                 limits.bytes() < 0 || cycle.oldestKept() == null ? -1 : limits.bytes() - cycle.bytesAfterOldest(),
-                !partition.damaged() && start >= 0 && (limits.bytes() < 0 || untiered >= 0));
+                !partition.damaged() && log != null && (limits.bytes() < 0 || untiered >= 0));
     }
 
     @Nullable

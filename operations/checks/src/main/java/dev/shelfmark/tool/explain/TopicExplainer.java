@@ -10,6 +10,7 @@ import dev.shelfmark.tool.explain.Statement.Situation;
 import dev.shelfmark.tool.explain.TopicExplanation.Preview;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
+import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -52,7 +53,7 @@ record TopicExplainer(
         Map<TopicPartition, Map<Integer, Long>> replicaSizes =
                 brokers == null ? Map.of() : brokers.replicaSizes(topic.name());
         Set<PartitionKey> stoppedLeaders = topic.keys().stream()
-                .filter(key -> catalogue.blocksUploads(topic.logs().get(key)))
+                .filter(key -> catalogue.blocksUploads(topic.log(key)))
                 .collect(Collectors.toSet());
         boolean isProtected = checker.protectsRetention();
         CheckSummary summary = checker.checkTopic(
@@ -71,7 +72,11 @@ record TopicExplainer(
                 later::addAll);
         notes.removeIf(note -> isRepeatedBy(note, later));
         notes.addAll(explainer.notes(worthStating(later)));
-        List<Statement> statements = new ArrayList<>(explainTopic(sizes));
+        List<Statement> statements = new ArrayList<>(explainTopic(
+                sizes,
+                checker.topics()
+                        .topic(topic.keys().get(0).topicId(), Optional::empty)
+                        .info()));
         statements.addAll(explainer.ofTopic(later));
         statements.addAll(PartitionNote.merge(notes));
         List<String> omissions =
@@ -96,17 +101,17 @@ record TopicExplainer(
     private List<Finding> worthStating(List<Finding> findings) {
         return findings.stream()
                 .filter(finding -> finding.place().partition() != null)
-                .filter(finding ->
-                        isWorthStating(finding, topic.logs().get(finding.place().key())))
+                .filter(this::isWorthStating)
                 .toList();
     }
 
     /** Whether a finding adds something to what the catalogue's status and the notes about uploads already say. */
-    private boolean isWorthStating(Finding finding, @Nullable PartitionLog log) {
+    private boolean isWorthStating(Finding finding) {
+        PartitionKey key = finding.place().key();
         return catalogue.isSourceOfTruth()
                 && switch (finding.kind()) {
                     case STALLED_UPLOAD, QUARANTINED -> false;
-                    case GAP, ONLY_LOCAL -> log == null || !catalogue.mayLackRows(log);
+                    case GAP, ONLY_LOCAL -> !topic.logs().containsKey(key) || !catalogue.mayLackRows(key.partition());
                     default -> true;
                 };
     }
@@ -137,7 +142,7 @@ record TopicExplainer(
                 .toList();
     }
 
-    private List<Statement> explainTopic(TopicSizes sizes) {
+    private List<Statement> explainTopic(TopicSizes sizes, @Nullable TopicInfo settings) {
         List<Statement> statements = new ArrayList<>(catalogue.statements());
         String id = TextualId.of(topic.keys().get(0).topicId());
         statements.add(Statement.of(
@@ -151,14 +156,14 @@ record TopicExplainer(
                     "Without the brokers, the command cannot show whether the topic exists and is tiered,"
                             + " what its retention is, or what is on disk.",
                     "Add --bootstrap-server HOST:PORT, or set kafka.bootstrap.servers in the configuration file."));
-        } else if (isDeleted()) {
+        } else if (isDeleted() || settings == null) {
             statements.add(Statement.of(
                     Situation.DELETED,
                     "DELETED: the topic no longer exists on the brokers, so they will not delete any more"
                             + " of its segments.",
                     "If segments remain, 'shelfmark check' reports them as LEFTOVER_SEGMENT, and says what to do."));
         } else {
-            statements.addAll(TopicSettings.explain(topic.settings().orElseThrow()));
+            statements.addAll(TopicSettings.explain(settings));
             statements.add(sizes.local(catalogue));
         }
         return statements;

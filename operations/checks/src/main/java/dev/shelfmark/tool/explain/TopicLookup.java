@@ -8,9 +8,9 @@ import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.TopicPattern;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
-import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -39,7 +39,7 @@ record TopicLookup(
      * @param keys the partitions, at least one, in the order of their numbers
      * @param logs empty if the brokers were not asked, or do not have the topic
      */
-    record Topic(String name, List<PartitionKey> keys, Map<PartitionKey, PartitionLog> logs) {
+    record Topic(String name, List<PartitionKey> keys, Map<PartitionKey, Answer<PartitionLog>> logs) {
 
         Topic {
             keys = keys.stream()
@@ -51,8 +51,10 @@ record TopicLookup(
             return keys.get(0).clusterId();
         }
 
-        Optional<TopicInfo> settings() {
-            return logs.values().stream().map(PartitionLog::topic).findAny();
+        /** Returns a partition's log if its leader has told it. */
+        @Nullable
+        PartitionLog log(PartitionKey key) {
+            return logs.containsKey(key) ? logs.get(key).known().orElse(null) : null;
         }
     }
 
@@ -68,7 +70,7 @@ record TopicLookup(
     }
 
     private Optional<Topic> onBrokers(String name) {
-        Map<PartitionKey, PartitionLog> logs = new HashMap<>();
+        Map<PartitionKey, Answer<PartitionLog>> logs = new HashMap<>();
         if (brokers != null) {
             String clusterId = brokers.clusterId();
             brokers.logs(List.of(name)).forEach((id, log) -> logs.put(KafkaMapping.key(clusterId, id), log));

@@ -28,7 +28,7 @@ final class TopicSizes {
 
     void add(PartitionFacts partition) {
         PartitionLog log = partition.log();
-        mayIncludeExpired |= log != null && log.start() < 0;
+        mayIncludeExpired |= partition.whyLogIsUnknown() != null;
         for (SegmentRecord segment : partition.segmentsIn(SegmentState.COPY_SEGMENT_FINISHED)) {
             SegmentSum one = SegmentSum.of(segment, Long.MAX_VALUE);
             if (log != null && segment.endOffset() < log.start()) {

@@ -53,7 +53,7 @@ final class SegmentLookup {
     private final @Nullable Brokers brokers;
     private final @Nullable Leaders leaders;
     private final @Nullable String clusterOfBrokers;
-    private final Map<TopicIdPartition, PartitionLog> logs = new HashMap<>();
+    private final Map<TopicIdPartition, Answer<PartitionLog>> logs = new HashMap<>();
     private final Map<TopicPartition, Answer<LeaderLog>> leaderLogs = new HashMap<>();
 
     /** Asks the brokers for the logs of the selected partitions, including those that have not uploaded anything yet. */
@@ -77,27 +77,27 @@ final class SegmentLookup {
         // Not through the tolerant leaders, which would give up on a partition that lacks only its end offset.
         logs.putAll(Maps.filterKeys(brokers.logs(topics), isSelected::test));
         leaderLogs.putAll(LeaderLog.ask(
-                leaders, logs.values().stream().map(PartitionLog::partition).collect(Collectors.toSet())));
+                leaders,
+                logs.keySet().stream().map(TopicIdPartition::topicPartition).collect(Collectors.toSet())));
     }
 
     Lookup in(CatalogueListing listing, Partition partition) {
         if (brokers == null || !partition.cluster().equals(clusterOfBrokers)) {
             return ask(new OffsetLookup(listing, partition, null), 0);
         }
-        PartitionLog log = logs.get(
-                new TopicIdPartition(Uuid.fromString(partition.topicId()), partition.number(), partition.topic()));
-        if (log == null) {
+        TopicPartition name = new TopicPartition(partition.topic(), partition.number());
+        if (!logs.containsKey(new TopicIdPartition(Uuid.fromString(partition.topicId()), name))) {
             CurrentLog none =
                     (epoch, offset) -> Optional.of("the topic has been deleted, or is hidden from this login");
             return ask(new OffsetLookup(listing, partition, none), 0);
         }
-        OffsetLookup lookup = new OffsetLookup(listing, partition, (epoch, offset) -> whyAbsent(log, epoch, offset));
-        long start = Objects.requireNonNull(leaderLogs.get(log.partition()))
+        OffsetLookup lookup = new OffsetLookup(listing, partition, (epoch, offset) -> whyAbsent(name, epoch, offset));
+        long start = Objects.requireNonNull(leaderLogs.get(name))
                 .map(LeaderLog::start)
                 .orElse(0L);
         Lookup found = ask(lookup, start);
         Segment first = found.segment().orElse(null);
-        if (first == null || first.startOffset() >= start || !hasOnlyDeletedMatches(first, log, brokers)) {
+        if (first == null || first.startOffset() >= start || !hasOnlyDeletedMatches(first, name, brokers)) {
             return found;
         }
         List<Candidate> candidates =
@@ -118,7 +118,7 @@ final class SegmentLookup {
      * If delete-records has removed the beginning of a segment, the segment's newest timestamp may be that of a deleted
      * record. The row cannot tell, so we let the leader search the segment.
      */
-    private boolean hasOnlyDeletedMatches(Segment segment, PartitionLog log, Brokers brokers) {
+    private boolean hasOnlyDeletedMatches(Segment segment, TopicPartition partition, Brokers brokers) {
         Instant timestamp = question.timestamp();
         if (timestamp == null) {
             return false;
@@ -126,12 +126,12 @@ final class SegmentLookup {
         // A negative timestamp would ask Kafka for something else.
         long sinceMs = timestamp.isBefore(Instant.EPOCH) ? 0 : timestamp.toEpochMilli();
         long offset =
-                require(log, brokers.firstRecordSince(log.partition(), sinceMs)).offset();
+                require(partition, brokers.firstRecordSince(partition, sinceMs)).offset();
         return offset < 0 || offset > segment.endOffset();
     }
 
-    private Optional<String> whyAbsent(PartitionLog partition, int epoch, long offset) {
-        LeaderLog log = require(partition, Objects.requireNonNull(leaderLogs.get(partition.partition())));
+    private Optional<String> whyAbsent(TopicPartition partition, int epoch, long offset) {
+        LeaderLog log = require(partition, Objects.requireNonNull(leaderLogs.get(partition)));
         if (log.predates(epoch, offset)) {
             log = require(partition, LeaderLog.ask(Objects.requireNonNull(leaders), log.partition()));
         }
@@ -144,10 +144,10 @@ final class SegmentLookup {
                         + " in epoch " + epoch);
     }
 
-    private static <T> T require(PartitionLog log, Answer<T> answer) {
+    private static <T> T require(TopicPartition partition, Answer<T> answer) {
         return answer.known()
                 .orElseThrow(() -> CommandException.kafka(
-                        "cannot tell which segment of " + log.partition() + " Kafka would read, because "
+                        "cannot tell which segment of " + partition + " Kafka would read, because "
                                 + answer.unknown().orElseThrow().why()
                                 + ". To go by the catalogue alone, add --bootstrap-server none",
                         null));
@@ -167,11 +167,12 @@ final class SegmentLookup {
             return CommandException.refused("no readable tiered segment has " + wanted
                     + ". To see whether the record is on the brokers' disks, add --bootstrap-server HOST:PORT");
         }
-        List<String> places = logs.values().stream()
-                .sorted(Comparator.comparing((PartitionLog log) -> !isOnDisk(log))
-                        .thenComparing(log -> log.partition().topic())
-                        .thenComparing(log -> log.partition().partition()))
-                .map(log -> "in " + log.partition() + ", " + whereIn(log))
+        List<String> places = logs.entrySet().stream()
+                .sorted(Map.Entry.<TopicIdPartition, Answer<PartitionLog>>comparingByValue(Comparator.comparing(
+                                log -> !log.map(this::isOnDisk).orElse(false)))
+                        .thenComparing(log -> log.getKey().topic())
+                        .thenComparing(log -> log.getKey().partition()))
+                .map(log -> "in " + log.getKey().topicPartition() + ", " + whereIn(log.getValue()))
                 .limit(NAMED_PARTITIONS)
                 .toList();
         return CommandException.refused("no readable tiered segment has " + wanted
@@ -184,22 +185,26 @@ final class SegmentLookup {
 
     private boolean isOnDisk(PartitionLog log) {
         Instant timestamp = question.timestamp();
-        return log.whyIncomplete().isEmpty()
-                && question.offset() < log.end()
+        return question.offset() < log.end()
                 && (timestamp == null
                         ? question.offset() >= log.localStart()
-                        : !timestamp.isAfter(Instant.ofEpochMilli(log.newestMs())));
+                        : log.newestMs().stream()
+                                .anyMatch(newestMs -> !timestamp.isAfter(Instant.ofEpochMilli(newestMs))));
     }
 
-    private String whereIn(PartitionLog log) {
-        if (log.whyIncomplete().isPresent()) {
-            return "the log is unknown, because " + log.whyIncomplete().get();
+    private String whereIn(Answer<PartitionLog> answer) {
+        PartitionLog log = answer.known().orElse(null);
+        if (log == null) {
+            return "the log is unknown, because "
+                    + answer.unknown().orElseThrow().why();
         } else if (isOnDisk(log)) {
             return question.epoch() == null
                     ? "the record is only on the brokers' disks"
                     : "the brokers' disks have that offset, possibly in another epoch";
         } else if (question.timestamp() != null) {
-            return "the brokers report no such record on their disks either";
+            return log.newestMs().isPresent()
+                    ? "the brokers report no such record on their disks either"
+                    : "it is unknown whether the brokers' disks have such a record";
         } else if (question.offset() < log.start()) {
             return "the log starts at offset " + log.start();
         } else if (question.offset() >= log.end()) {

@@ -33,7 +33,7 @@ record ProbePositions(@Nullable ReadProbe first, @Nullable ReadProbe last, boole
         if (from == null || (first == null && hasMoved) || from.offset() + offsets >= log.localStart()) {
             return LongStream.empty();
         }
-        long endMs = log.newestMs() > from.timestampMs() ? log.newestMs() : now.toEpochMilli();
+        long endMs = log.hasRecordAfter(from.timestampMs()) ? log.newestMs().orElseThrow() : now.toEpochMilli();
         double share = offsets / (Math.max(log.end(), log.localStart()) - from.offset());
         long stepMs = 1 + (long) (share * (endMs - from.timestampMs()));
         return LongStream.iterate(stepMs, ms -> ms > 0, ms -> (long) (ms * random.nextDouble(0.25)))

@@ -2,7 +2,6 @@ package dev.shelfmark.tool.monitor;
 
 import com.google.common.collect.Sets;
 import dev.shelfmark.kafka.KafkaMapping;
-import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.tool.check.finding.Advice;
 import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.outcome.ReadCheck;
@@ -54,8 +53,12 @@ final class Probes implements Job, AutoCloseable {
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
     private static final Duration LONGEST_RETRY = Duration.ofMinutes(1);
 
-    /** A partition that has records only in the remote storage, or whose leader has not told us. */
-    record Target(Finding.Place place, PartitionLog log) {}
+    /**
+     * A partition that has records only in the remote storage.
+     *
+     * @param isCurrent false if the leader has stopped answering, so that the log is the last one that it has told
+     */
+    record Target(Finding.Place place, PartitionLog log, boolean isCurrent) {}
 
     private final Connections connections;
     private final ProbeOption option;
@@ -148,13 +151,17 @@ final class Probes implements Job, AutoCloseable {
         List<String> tiered =
                 TopicInfo.tieredNames(cluster.topics(reportedByRounds -> {}).values());
         Map<TopicPartition, Target> found = new HashMap<>();
-        cluster.logs(tiered).forEach((id, partition) -> {
-            PartitionKey key = KafkaMapping.key(clusterId, id);
-            boolean isUnknown = partition.start() < 0 || partition.localStart() < 0;
-            if ((isUnknown || partition.hasRemoteOnlyRecords())
-                    && connections.selected().selects(key, id.topic())) {
-                found.put(id.topicPartition(), new Target(Finding.Place.of(key, id.topic()), partition));
-            }
+        cluster.logs(tiered).forEach((id, answer) -> {
+            Finding.Place place = Finding.Place.of(KafkaMapping.key(clusterId, id), id.topic());
+            Target earlier = targets.get(id.topicPartition());
+            // A silent leader must not make us forget a failure.
+            answer.known()
+                    .or(() -> Optional.ofNullable(earlier).map(Target::log))
+                    .filter(log ->
+                            log.hasRemoteOnlyRecords() && connections.selected().selects(place.key(), id.topic()))
+                    .ifPresent(log -> found.put(
+                            id.topicPartition(),
+                            new Target(place, log, answer.known().isPresent())));
         });
         return found;
     }
@@ -231,8 +238,7 @@ final class Probes implements Job, AutoCloseable {
     }
 
     private boolean isAskable(Target target) {
-        return target.log().hasRemoteOnlyRecords()
-                && target.log().whyIncomplete().isEmpty()
+        return target.isCurrent()
                 && !skippedUntil.containsKey(target.place().topic())
                 && !sparedUntil.containsKey(target.log().leader());
     }

@@ -6,12 +6,12 @@ import dev.shelfmark.tool.check.run.ConsistencyChecker;
 import dev.shelfmark.tool.check.snapshot.Topics;
 import dev.shelfmark.tool.support.cluster.ClusterIdentity;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.ReadProbe;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -51,19 +51,19 @@ record CopyProbe(CheckSession session, ConsistencyChecker checker, Brokers broke
         }
     }
 
-    private List<PartitionLog> logsOf(Collection<PartitionKey> keys) {
+    private List<Answer<PartitionLog>> logsOf(Collection<PartitionKey> keys) {
         Topics topics = checker.topics();
         List<TopicIdPartition> partitions = keys.stream()
                 .filter(key -> topics.topic(key.topicId(), Optional::empty).info() != null)
                 .map(topics::partition)
                 .toList();
-        Map<TopicIdPartition, PartitionLog> logs =
-                brokers.logs(partitions.stream().map(TopicIdPartition::topic).collect(Collectors.toSet()));
+        var logs = brokers.logs(partitions.stream().map(TopicIdPartition::topic).collect(Collectors.toSet()));
         return partitions.stream().map(logs::get).filter(Objects::nonNull).toList();
     }
 
-    private Optional<ReadProbe> probe(List<PartitionLog> logs, Set<Integer> acknowledged) {
+    private Optional<ReadProbe> probe(List<Answer<PartitionLog>> logs, Set<Integer> acknowledged) {
         List<PartitionLog> candidates = logs.stream()
+                .flatMap(log -> log.known().stream())
                 .filter(log -> log.hasRemoteOnlyRecords() && acknowledged.contains(log.leader()))
                 .limit(MAX_PROBES)
                 .toList();

@@ -59,12 +59,12 @@ record LeaderConfirmation(Brokers brokers, boolean trustsBucket) {
 
     /** Whether the leader can read from its bucket at all. Records from its disk would not show that. */
     private boolean readsNeighbour(Coverage.Gap gap) {
-        long localStart = brokers.tieredOffsets(gap.partition()::equals)
-                .getOrDefault(gap.partition(), TieredOffsets.UNKNOWN)
-                .localStart();
-        return LongStream.of(gap.end(), gap.start() - 1)
-                .filter(offset -> offset >= 0)
-                .anyMatch(offset -> brokers.fetch(gap.partition(), offset).firstOffset() < localStart);
+        TieredOffsets tiered = brokers.tieredOffsets(gap.partition()::equals).get(gap.partition());
+        return tiered != null
+                && LongStream.of(gap.end(), gap.start() - 1)
+                        .filter(offset -> offset >= 0)
+                        .anyMatch(
+                                offset -> brokers.fetch(gap.partition(), offset).firstOffset() < tiered.localStart());
     }
 
     private static CommandException unconfirmed(Coverage.Gap gap, String why) {

@@ -15,7 +15,6 @@ import dev.shelfmark.tool.Shell.Result;
 import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.support.kafka.Acls;
-import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,7 +23,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
-import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -263,7 +261,7 @@ final class CheckCommandTest {
     void aTopicThatIsDeletedDuringTheCheckDoesNotLackALeader() {
         AuditFixture topic = healthy();
         shell.topic(topic.key().topicId(), topic.topic(), -1);
-        shell.brokers.logRanges.put(new TopicPartition(topic.topic(), 0), LogRange.UNKNOWN);
+        shell.brokers.leaderless.add(topic.topic());
         check("--bootstrap-server", "here:1").exits(1);
 
         shell.brokers.onLogRanges = shell.brokers.topics::clear;

@@ -74,7 +74,7 @@ final class QuickCheckTest {
                         10_200,
                         10_200,
                         bytes < 0 ? OptionalLong.empty() : OptionalLong.of(bytes),
-                        waitingMs));
+                        OptionalLong.of(waitingMs)));
     }
 
     private void tier(long first, long last) {

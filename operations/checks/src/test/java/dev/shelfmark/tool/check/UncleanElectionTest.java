@@ -107,7 +107,15 @@ final class UncleanElectionTest extends TieredCluster {
         shell.brokers.logs.put(
                 id,
                 new PartitionLog(
-                        id.topicPartition(), MemoryBrokers.tiered(TOPIC), 1, 0, 200, 700, 700, OptionalLong.of(1), -1));
+                        id.topicPartition(),
+                        MemoryBrokers.tiered(TOPIC),
+                        1,
+                        0,
+                        200,
+                        700,
+                        700,
+                        OptionalLong.of(1),
+                        OptionalLong.of(-1)));
 
         assertThat(shell.runConfigured("explain orders" + BROKERS).out())
                 .containsIgnoringWhitespaces("in 3 segments", "the segment is abandoned, because an unclean election");

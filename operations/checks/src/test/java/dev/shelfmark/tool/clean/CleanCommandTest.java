@@ -564,7 +564,9 @@ final class CleanCommandTest extends TieredCluster {
         TopicIdPartition id =
                 new TopicIdPartition(KafkaMapping.uuid(orders.key().topicId()), 7, TOPIC);
         shell.brokers.logs.put(
-                id, new PartitionLog(id.topicPartition(), topic, 1, 100, 300, 310, 310, OptionalLong.of(1000), -1));
+                id,
+                new PartitionLog(
+                        id.topicPartition(), topic, 1, 100, 300, 310, 310, OptionalLong.of(1000), OptionalLong.of(-1)));
 
         planAndApply("");
 

@@ -244,7 +244,7 @@ final class ExplainCommandTest {
                         stableOffset,
                         310,
                         localBytes < 0 ? OptionalLong.empty() : OptionalLong.of(localBytes),
-                        newestMs));
+                        OptionalLong.of(newestMs)));
         shell.brokers.timestamps.put(partition, new TreeSet<>(Set.of(NOW - 4 * DAY, NOW)));
     }
 }

@@ -57,7 +57,7 @@ final class LookupWithBrokersTest {
                         end,
                         end,
                         OptionalLong.of(1),
-                        Shell.NOW.toEpochMilli()));
+                        OptionalLong.of(Shell.NOW.toEpochMilli())));
         shell.localStart(of.key().topicId(), of.topic(), 0, localStart);
         shell.logStart(of.topic(), 0, start, 0);
         return id;

@@ -62,7 +62,7 @@ final class CopyProbeTest extends TieredCluster {
                         210,
                         210,
                         OptionalLong.of(100),
-                        0));
+                        OptionalLong.of(0)));
     }
 
     private void acknowledge() {

@@ -295,7 +295,7 @@ final class ModelCluster {
                         log.end(),
                         log.end(),
                         OptionalLong.of(bytes),
-                        -1));
+                        OptionalLong.of(-1)));
         brokers.logRanges.put(partition, new LogRange(log.start, log.epochAt(log.start), log.end()));
         brokers.latestTiered.put(partition, log.firstUntiered - 1L);
         IntStream.range(0, log.epoch).forEach(epoch -> brokers.epochEnds.put(epoch, (long) log.endOfEpoch(epoch)));

@@ -45,7 +45,17 @@ final class StaleLogStartTest extends TieredCluster {
                 new TopicIdPartition(KafkaMapping.uuid(orders.key().topicId()), 7, TOPIC);
         shell.brokers.topics.put(id.topicId(), topic);
         shell.brokers.logs.put(
-                id, new PartitionLog(id.topicPartition(), topic, 1, 0, 30, 40, 40, OptionalLong.of(LOCAL_BYTES), -1));
+                id,
+                new PartitionLog(
+                        id.topicPartition(),
+                        topic,
+                        1,
+                        0,
+                        30,
+                        40,
+                        40,
+                        OptionalLong.of(LOCAL_BYTES),
+                        OptionalLong.of(-1)));
     }
 
     /** Gives a segment a finished row, and returns it with its versions. */

@@ -129,7 +129,15 @@ final class ReportCommandTest {
         shell.brokers.logs.put(
                 new TopicIdPartition(KafkaMapping.uuid(id), stuck),
                 new PartitionLog(
-                        stuck, MemoryBrokers.tiered("stuck"), 1, 0, 0, 900, 900, OptionalLong.of(9L << 30), 0));
+                        stuck,
+                        MemoryBrokers.tiered("stuck"),
+                        1,
+                        0,
+                        0,
+                        900,
+                        900,
+                        OptionalLong.of(9L << 30),
+                        OptionalLong.of(0)));
         new AuditFixture(shell.store(), new PartitionKey(Shell.CLUSTER, id, 0), "stuck")
                 .put(AuditFixture.segment(
                         SegmentState.COPY_SEGMENT_STARTED, 0, 99, Map.of(0, 0L), Duration.ofHours(1)));

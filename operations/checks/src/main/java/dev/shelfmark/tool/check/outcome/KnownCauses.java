@@ -5,6 +5,7 @@ import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -28,9 +29,9 @@ public final class KnownCauses {
     }
 
     /** Returns why a broker tiers nothing at all; empty if no such reason is known. */
-    Optional<String> ofBroker(@Nullable Integer broker) {
+    Optional<String> ofBroker(int broker) {
         return status.problems().stream()
-                .filter(problem -> broker != null && broker.equals(problem.brokerId()))
+                .filter(problem -> Objects.equals(problem.brokerId(), broker))
                 .findFirst()
                 .map(problem -> ("The cause is known: " + problem.text() + ". " + problem.advice()).strip());
     }

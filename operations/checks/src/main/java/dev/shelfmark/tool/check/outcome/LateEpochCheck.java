@@ -7,6 +7,7 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
+import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.Leaders;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import java.util.LinkedHashMap;
@@ -42,10 +43,9 @@ public final class LateEpochCheck {
         }
 
         /** If the leader has stopped answering, its last answer stands. */
-        Suspect with(PartitionLog log) {
-            return log.whyIncomplete().isPresent()
-                    ? this
-                    : new Suspect(place, log.start(), log.localStart(), segmentsStart, epochsStart);
+        Suspect with(Answer<PartitionLog> answer) {
+            return answer.map(log -> new Suspect(place, log.start(), log.localStart(), segmentsStart, epochsStart))
+                    .orElse(this);
         }
     }
 
@@ -60,7 +60,7 @@ public final class LateEpochCheck {
 
     /** Returns the partition's {@link PartitionOutcome#withoutEpoch}, and notes a suspect for {@link #finish}. */
     public Backlog observe(PartitionSnapshot snapshot, PartitionLog log, Backlog earlier) {
-        if (snapshot.log().start() < 0) {
+        if (snapshot.log() == null) {
             return earlier;
         }
         long segmentsStart = Long.MAX_VALUE;
@@ -72,11 +72,11 @@ public final class LateEpochCheck {
             }
         }
         Suspect suspect =
-                new Suspect(snapshot.place(), snapshot.log().start(), log.localStart(), segmentsStart, epochsStart);
+                new Suspect(snapshot.place(), snapshot.goneBefore(), log.localStart(), segmentsStart, epochsStart);
         if (!suspect.lacksEpoch()) {
             return Backlog.NONE;
         }
-        Backlog withoutEpoch = earlier.seen(snapshot.log().start(), log.localStart() - 1, snapshot.now());
+        Backlog withoutEpoch = earlier.seen(snapshot.goneBefore(), log.localStart() - 1, snapshot.now());
         if (isSingleRun || withoutEpoch.hasWaited(LogStartCheck.GRACE, snapshot.now())) {
             suspects.put(snapshot.partition(), suspect);
         }
@@ -97,7 +97,7 @@ public final class LateEpochCheck {
         if (leaders == null || suspects.isEmpty()) {
             return;
         }
-        Map<TopicIdPartition, PartitionLog> logs = leaders.logs(
+        var logs = leaders.logs(
                 suspects.keySet().stream().map(TopicIdPartition::topic).collect(Collectors.toSet()));
         suspects.keySet().retainAll(logs.keySet());
         suspects.replaceAll((id, suspect) -> suspect.with(Objects.requireNonNull(logs.get(id))));

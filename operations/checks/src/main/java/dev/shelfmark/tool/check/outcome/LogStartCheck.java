@@ -13,9 +13,12 @@ import dev.shelfmark.tool.check.rules.GapRules;
 import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
 import dev.shelfmark.tool.check.snapshot.SegmentCoverage;
 import dev.shelfmark.tool.support.cluster.ExpiredOffsets;
+import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.Leaders;
+import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.ReadProbe;
+import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -82,19 +85,20 @@ public final class LogStartCheck {
     /** Returns the partition's {@link PartitionOutcome#deletedStart}, and notes a finding for {@link #finish}. */
     public Backlog observe(
             PartitionSnapshot snapshot, PartitionLog log, PartitionOutcome earlier, boolean mayMissObjects) {
-        if (!snapshot.hasLeaderOffsets()) {
+        LogRange range = snapshot.log();
+        TieredOffsets tiered = snapshot.leaderOffsets();
+        if (range == null || tiered == null) {
             return Backlog.NONE;
         }
-        long start = snapshot.log().start();
+        long start = range.start();
         List<SegmentRecord> finished = snapshot.rows().in(COPY_SEGMENT_FINISHED);
-        long localStart = Objects.requireNonNull(snapshot.tiered()).localStart();
-        long firstRetained = new ExpiredOffsets(log.topic(), snapshot.log(), log, snapshot.now())
-                .firstRetained(snapshot.rows().all(), finished, localStart);
+        long firstRetained = new ExpiredOffsets(log.topic(), range, log, snapshot.now())
+                .firstRetained(snapshot.rows().all(), finished, tiered.localStart());
         if (firstRetained == start) {
             return Backlog.NONE;
         }
         Backlog deletedStart = earlier.deletedStart().seen(start, start, snapshot.now());
-        if (isSingleRun && willCorrectItself(snapshot, log)) {
+        if (isSingleRun && willCorrectItself(tiered, log)) {
             justStarted.add(snapshot.partition().topicPartition().toString());
         } else if (isSingleRun || deletedStart.hasWaited(GRACE, snapshot.now())) {
             Finding finding = finding(snapshot, log.leader(), start, firstRetained - 1);
@@ -105,9 +109,8 @@ public final class LogStartCheck {
     }
 
     /** After a start, the copy task corrects the log start offset just before it looks up the highest tiered offset. */
-    private static boolean willCorrectItself(PartitionSnapshot snapshot, PartitionLog log) {
-        return log.topic().uploadsEnabled()
-                && Objects.requireNonNull(snapshot.tiered()).latestTiered() < 0;
+    private static boolean willCorrectItself(TieredOffsets tiered, PartitionLog log) {
+        return log.topic().uploadsEnabled() && tiered.latestTiered() < 0;
     }
 
     private static Finding finding(PartitionSnapshot snapshot, int leader, long first, long last) {
@@ -186,8 +189,8 @@ public final class LogStartCheck {
         if (leaders == null || suspects.isEmpty()) {
             return;
         }
-        Map<TopicIdPartition, PartitionLog> logs = leaders.logs(
-                suspects.keySet().stream().map(TopicIdPartition::topic).collect(Collectors.toSet()));
+        Map<TopicIdPartition, PartitionLog> logs = Answer.onlyKnown(leaders.logs(
+                suspects.keySet().stream().map(TopicIdPartition::topic).collect(Collectors.toSet())));
         suspects.entrySet().removeIf(suspect -> !suspect.getValue().isConfirmedBy(logs.get(suspect.getKey())));
         suspects.replaceAll(
                 (id, old) -> new Suspect(old.finding(), Objects.requireNonNull(logs.get(id)), old.evidence()));

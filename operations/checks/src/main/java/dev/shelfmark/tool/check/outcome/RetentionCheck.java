@@ -164,7 +164,7 @@ public final class RetentionCheck {
 
     private static Finding loss(Finding.Place place, PartitionLog log, RetentionProgress progress) {
         String detail = "deletions fail on broker " + log.leader() + ", and the log start offset has advanced to "
-                + log.start() + ", which leaves " + Formats.bytes(progress.retainedBytes()) + " of the "
+                + log.start() + ", which leaves " + progress.describeRetained() + " of the "
                 + Formats.bytes(log.topic().retentionBytes()) + " that retention.bytes should keep";
         return Finding.of(FindingCause.EXPIRED_TOO_EARLY, place, detail);
     }

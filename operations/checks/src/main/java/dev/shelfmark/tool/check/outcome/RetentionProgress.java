@@ -4,19 +4,20 @@ import static dev.shelfmark.tool.support.log.CountedLog.bytesOf;
 
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.support.cluster.Actor;
+import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
+import dev.shelfmark.tool.support.log.CountedLog;
 import dev.shelfmark.tool.support.log.RetentionLimits;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Compares what a partition keeps in the remote storage with what its retention promises. */
@@ -60,8 +61,11 @@ public final class RetentionProgress {
 
     private final List<SegmentRecord> readable = new ArrayList<>();
 
-    /** The size from the log start offset on, including the records that are not tiered yet; -1 if unknown. */
+    /** The size from the log start offset on, with the untiered records if their size is known; -1 if unknown. */
     private final long retainedBytes;
+
+    /** What the log may have besides. If the size of the untiered records is unknown, that is a full active segment. */
+    private final long unseenBytes;
 
     /**
      * How much of that Kafka may not count. Replicas close their segments at different offsets, and after a leader
@@ -92,6 +96,7 @@ public final class RetentionProgress {
             }
         }
         this.uncountedBytes = Math.max(0, Math.min(waitingBytes, log.topic().segmentBytes()));
+        this.unseenBytes = waitingBytes < 0 ? log.topic().segmentBytes() : 0;
         this.retainedBytes =
                 remoteBytes < 0 ? -1 : remoteBytes - bytesOf(stored) + bytesOf(readable) + Math.max(0, waitingBytes);
     }
@@ -108,21 +113,20 @@ public final class RetentionProgress {
      * @param hiddenFrom the start offset from which retention sees no segment
      */
     public Optional<Due> due(Instant now, Map<UUID, Integer> hidden, long hiddenFrom) {
+        List<SegmentRecord> seen =
+                readable.stream().filter(row -> row.startOffset() < hiddenFrom).toList();
+        Predicate<SegmentRecord> isHidden = row -> hidden.containsKey(row.segmentId());
+        long otherBytes = retainedBytes
+                - uncountedBytes
+                - retainedPartOf(hidden)
+                - bytesOf(seen.stream().filter(isHidden.negate()).toList());
+        int deleted = new CountedLog(seen, log.start(), otherBytes).leastDeleted(isHidden, limits, now);
         List<SegmentRecord> due = new ArrayList<>(leftovers);
+        due.addAll(seen.subList(0, deleted));
+
         SegmentRecord blocker = null;
         long blockedSinceMs = Long.MAX_VALUE;
-        long bytes = retainedBytes - uncountedBytes - retainedPartOf(hidden);
-        Queue<SegmentRecord> counted = new ArrayDeque<>(readable);
-        counted.removeIf(row -> hidden.containsKey(row.segmentId()));
-        for (SegmentRecord row : readable) {
-            if (row.startOffset() >= hiddenFrom) {
-                break;
-            }
-            bytes -= removeUpTo(row.endOffset(), counted);
-            if (blocker == null && limits.deletes(row.maxTimestampMs(), bytes, now)) {
-                due.add(row);
-                continue;
-            }
+        for (SegmentRecord row : seen.subList(deleted, seen.size())) {
             boolean misdated = row.maxTimestampMs() > row.eventTimestampMs() + CLOCK_SKEW.toMillis();
             long writtenMs = misdated ? row.eventTimestampMs() : row.maxTimestampMs();
             boolean expired = limits.hasExpired(writtenMs, now);
@@ -152,15 +156,6 @@ public final class RetentionProgress {
                         .sum();
     }
 
-    /** Removes the segments that start at or before an offset, and returns their size. */
-    private static long removeUpTo(long offset, Queue<SegmentRecord> byStartOffset) {
-        long bytes = 0;
-        while (!byStartOffset.isEmpty() && byStartOffset.element().startOffset() <= offset) {
-            bytes += byStartOffset.remove().sizeInBytes();
-        }
-        return bytes;
-    }
-
     /**
      * Whether {@code retention.bytes} has given up a segment, although the partition is now smaller than that
      * limit. Kafka's own manager does this while deletions fail, because it keeps counting the segments that it
@@ -170,7 +165,10 @@ public final class RetentionProgress {
      * exactly after that segment, and Kafka's sum, which includes the leftovers, would have given the segment up.
      */
     public boolean hasExpiredTooEarly(Instant now) {
-        if (limits.bytes() < 0 || retainedBytes < 0 || limits.isReachedBy(retainedBytes) || leftovers.isEmpty()) {
+        if (limits.bytes() < 0
+                || retainedBytes < 0
+                || limits.isReachedBy(retainedBytes + unseenBytes)
+                || leftovers.isEmpty()) {
             return false;
         }
         SegmentRecord last = leftovers.get(leftovers.size() - 1);
@@ -187,9 +185,9 @@ public final class RetentionProgress {
         return limits.isReachedBy(retainedBytes + bytesOf(leftovers) - leftover.sizeInBytes());
     }
 
-    /** The size of the log from its start offset on, or -1 if unknown. */
-    public long retainedBytes() {
-        return retainedBytes;
+    /** Says how large the log is from its start offset on. Requires {@link #hasExpiredTooEarly}. */
+    String describeRetained() {
+        return Formats.bytes(retainedBytes) + (unseenBytes == 0 ? "" : ", and untiered records of unknown size,");
     }
 
     /** The newest timestamp in the oldest readable segment, or -1 if there is none. */

@@ -71,9 +71,9 @@ public final class UploadCheck {
     }
 
     private Finding stalled(Finding.Place place, UploadProgress.Stall stall, String more) {
-        Integer broker = stall.broker();
+        int broker = stall.broker();
         Optional<String> cause = causes.ofBroker(broker);
-        if (broker != null && stall.cause() == UploadProgress.Cause.NOT_STARTED) {
+        if (stall.cause() == UploadProgress.Cause.NOT_STARTED) {
             cause = cause.or(() -> causes.copyQuota(broker).map(quota -> quota + " " + stall.advice()));
         }
         return Finding.of(FindingCause.STALLED_UPLOAD, place, stall.detail() + more)

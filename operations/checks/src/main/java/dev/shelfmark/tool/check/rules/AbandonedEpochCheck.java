@@ -11,6 +11,7 @@ import dev.shelfmark.tool.check.snapshot.Sources;
 import dev.shelfmark.tool.check.snapshot.Topics;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Answer;
+import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import dev.shelfmark.tool.support.log.LeaderLog;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -63,7 +64,8 @@ public final class AbandonedEpochCheck {
      * Collects the partition's epochs whose end is uncertain. The snapshot must contain all of the partition's rows.
      */
     public void add(PartitionSnapshot snapshot) {
-        if (!snapshot.hasLeaderOffsets() || snapshot.isPaused()) {
+        TieredOffsets tiered = snapshot.leaderOffsets();
+        if (tiered == null || snapshot.isPaused()) {
             return;
         }
         Map<Integer, Long> starts = new HashMap<>();
@@ -81,12 +83,12 @@ public final class AbandonedEpochCheck {
                 }
             }
         }
-        long laterRecordsStart = Objects.requireNonNull(snapshot.tiered()).localStart();
+        long laterRecordsStart = tiered.localStart();
         long localStart = laterRecordsStart;
         boolean isFollowed = false;
         for (Map.Entry<Integer, Long> epoch : ends.descendingMap().entrySet()) {
             long end = Math.min(epoch.getValue(), laterRecordsStart);
-            if (!provedEnds.contains(epoch.getKey()) && end > snapshot.log().start()) {
+            if (!provedEnds.contains(epoch.getKey()) && end > snapshot.goneBefore()) {
                 doubts.add(new UnprovedEnd(
                         snapshot.place(), snapshot.partition().topicPartition(), epoch.getKey(), end, isFollowed));
             }

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.check.rules;
 
+import com.google.common.base.Suppliers;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentRecord.EpochRange;
 import dev.shelfmark.store.SegmentState;
@@ -7,14 +8,18 @@ import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
 import dev.shelfmark.tool.check.snapshot.SegmentObjects;
 import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.Leaders;
+import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import dev.shelfmark.tool.support.log.LeaderLog;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * Asks a leader whether an unclean election has cut its log before some tiered segments.
@@ -24,20 +29,36 @@ import java.util.stream.Collectors;
  * passes them. The rows alone cannot prove that, because a later election may have brought the old replica back.
  */
 public final class AbandonedSegments {
-    private AbandonedSegments() {}
+    private final Leaders leaders;
+    private final Instant began;
+    private final Supplier<Map<TopicPartition, Answer<LeaderLog>>> logs;
 
     /**
-     * Returns the offset after the last record of each leader epoch that has ended earlier than its segments. The leader
-     * is asked only about suspect segments, so a healthy partition costs no request.
+     * Creates the check for one run. At the first suspect segment it asks about all partitions together, because an unclean
+     * election seldom comes alone.
      *
-     * @param began a time before the leader reported its tiered offsets
+     * @param began a time before the leaders reported their tiered offsets
      */
-    public static Answer<Map<Integer, Long>> epochEnds(PartitionSnapshot snapshot, Leaders leaders, Instant began) {
-        List<SegmentRecord> suspects = suspects(snapshot, began);
+    public AbandonedSegments(Leaders leaders, Set<TopicPartition> partitions, Instant began) {
+        this.leaders = leaders;
+        this.began = began;
+        this.logs = Suppliers.memoize(() -> LeaderLog.ask(leaders, partitions));
+    }
+
+    /** Returns the offset after the last record of each leader epoch that has ended earlier than its segments. */
+    public Answer<Map<Integer, Long>> epochEnds(PartitionSnapshot snapshot) {
+        List<SegmentRecord> suspects = suspects(snapshot);
         if (suspects.isEmpty()) {
             return Answer.of(Map.of());
         }
-        return LeaderLog.ask(leaders, snapshot.partition().topicPartition())
+        TopicPartition partition = snapshot.partition().topicPartition();
+        // Records that are newer than the shared answer would seem to lie beyond the end of their epoch.
+        return Optional.ofNullable(logs.get().get(partition))
+                .filter(shared -> shared.map(log -> suspects.stream()
+                                .noneMatch(
+                                        row -> log.predates(row.leaderEpochs().lastEpoch(), row.endOffset())))
+                        .orElse(false))
+                .orElseGet(() -> LeaderLog.ask(leaders, partition))
                 .map(log -> suspects.stream()
                         .flatMap(suspect -> suspect.epochRanges().stream())
                         .filter(range -> log.endsBefore(range.epoch(), range.endExclusive()))
@@ -51,12 +72,13 @@ public final class AbandonedSegments {
      * the log. Once the log has grown, the segment still lies beyond the leader's last tiered offset. When the leader
      * has tiered those offsets again, the segment overlaps the segments of a later epoch.
      */
-    private static List<SegmentRecord> suspects(PartitionSnapshot snapshot, Instant began) {
-        if (!snapshot.hasLeaderOffsets() || snapshot.rows().isExcerpt()) {
+    private List<SegmentRecord> suspects(PartitionSnapshot snapshot) {
+        LogRange log = snapshot.log();
+        TieredOffsets tiered = snapshot.leaderOffsets();
+        if (log == null || tiered == null || snapshot.rows().isExcerpt()) {
             return List.of();
         }
-        TieredOffsets tiered = Objects.requireNonNull(snapshot.tiered());
-        long firstUntiered = tiered.latestTiered() < 0 ? snapshot.log().end() : tiered.latestTiered() + 1;
+        long firstUntiered = tiered.latestTiered() < 0 ? log.end() : tiered.latestTiered() + 1;
         List<SegmentRecord> segments = segmentsOf(snapshot);
         return segments.stream()
                 .filter(LeaderLog.seemsAbandoned(segments.stream(), Map.of())

@@ -6,6 +6,7 @@ import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
 import dev.shelfmark.tool.check.snapshot.Sources;
 import dev.shelfmark.tool.check.snapshot.TopicExistence;
+import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.Leaders;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
@@ -36,7 +37,8 @@ public final class EndedTopics {
         if (brokers.topicStatus(partition.topicId(), partition.topic()).presence() == TopicStatus.Presence.GONE) {
             return List.of();
         }
-        PartitionLog log = leaders.logs(List.of(partition.topic())).get(partition);
+        PartitionLog log =
+                Answer.onlyKnown(leaders.logs(List.of(partition.topic()))).get(partition);
         return log != null && log.topic().isTieringOff() ? List.of() : findings;
     }
 

@@ -10,6 +10,7 @@ import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
 import dev.shelfmark.tool.check.snapshot.RecordSet;
 import dev.shelfmark.tool.check.snapshot.SegmentCoverage;
 import dev.shelfmark.tool.check.snapshot.SegmentObjects;
+import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -56,7 +57,7 @@ final class FinishedRowRules {
         List<Finding> findings = new ArrayList<>();
         for (SegmentRecord row : damaged) {
             String problem = Objects.requireNonNull(snapshot.objectsOf(row)).problem();
-            if (intact.covers(row, snapshot.log().start())) {
+            if (intact.covers(row, snapshot.goneBefore())) {
                 findings.add(snapshot.finding(
                                 FindingCause.CONTRADICTION, row, problem + "; other segments contain the same records")
                         .withAdvice("The objects are at fault, not the row. " + FindingType.DAMAGED_SEGMENT.advice()));
@@ -92,14 +93,12 @@ final class FinishedRowRules {
 
     /** Whether the leader has to read a lost segment from the bucket, so that a repair can ask it instead of waiting. */
     private static boolean isLostForLeader(PartitionSnapshot snapshot, SegmentRecord row) {
-        return snapshot.isLost(row)
-                && snapshot.hasLeaderOffsets()
-                && row.startOffset() < Objects.requireNonNull(snapshot.tiered()).localStart();
+        TieredOffsets tiered = snapshot.leaderOffsets();
+        return snapshot.isLost(row) && tiered != null && row.startOffset() < tiered.localStart();
     }
 
     private static Finding expired(PartitionSnapshot snapshot, SegmentRecord row) {
-        String detail = "the segment has expired, because the log starts at offset "
-                + snapshot.log().start();
+        String detail = "the segment has expired, because the log starts at offset " + snapshot.goneBefore();
         return snapshot.finding(FindingCause.EXPIRED_ROW, row, detail).withAdvice(ExpiredRows.advice(snapshot.topic()));
     }
 

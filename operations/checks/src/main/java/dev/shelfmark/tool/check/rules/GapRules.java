@@ -12,6 +12,7 @@ import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
 import dev.shelfmark.tool.check.snapshot.SegmentCoverage;
 import dev.shelfmark.tool.check.snapshot.SegmentObjects;
 import dev.shelfmark.tool.support.cluster.Coverage;
+import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import dev.shelfmark.tool.support.log.LeaderLog;
 import java.util.ArrayList;
@@ -84,7 +85,7 @@ public final class GapRules {
         NavigableMap<Integer, Long> ends = new TreeMap<>();
         for (SegmentRecord segment : segments) {
             for (EpochRange range : segment.epochRanges()) {
-                long start = Math.max(snapshot.log().start(), expectedStart(ends, range));
+                long start = Math.max(snapshot.goneBefore(), expectedStart(ends, range));
                 long end = actualStart(segment, range) - 1;
                 if (start <= end
                         && inFlight.stream().noneMatch(row -> row.startOffset() <= end && start <= row.endOffset())) {
@@ -118,9 +119,8 @@ public final class GapRules {
     }
 
     private static List<Finding> gapInEpoch(PartitionSnapshot snapshot, long start, long end, int epoch) {
-        long localStart = snapshot.hasLeaderOffsets()
-                ? Objects.requireNonNull(snapshot.tiered()).localStart()
-                : Long.MAX_VALUE;
+        TieredOffsets tiered = snapshot.leaderOffsets();
+        long localStart = tiered == null ? Long.MAX_VALUE : tiered.localStart();
         List<Finding> findings = new ArrayList<>();
         for (Coverage.Gap gap : Coverage.splitAt(localStart, snapshot.partition(), start, end + 1, end + 1)) {
             findings.add(finding(snapshot, gap, epoch));
@@ -130,12 +130,13 @@ public final class GapRules {
 
     /** Finds gaps between the log start and the last offset that the leader considers tiered. */
     private static List<Finding> inTieredRange(PartitionSnapshot snapshot, List<SegmentRecord> segments) {
-        if (!snapshot.hasLeaderOffsets()) {
+        LogRange log = snapshot.log();
+        TieredOffsets ofLeader = snapshot.leaderOffsets();
+        if (log == null || ofLeader == null) {
             return List.of();
         }
-        TieredOffsets tiered = Coverage.expectedBy(
-                Objects.requireNonNull(snapshot.tiered()), snapshot.rows().summary(), snapshot.log(), snapshot::cutOf);
-        return Coverage.gaps(snapshot.partition(), snapshot.log(), tiered, segments).stream()
+        TieredOffsets tiered = Coverage.expectedBy(ofLeader, snapshot.rows().summary(), log, snapshot::cutOf);
+        return Coverage.gaps(snapshot.partition(), log, tiered, segments).stream()
                 .map(gap -> finding(snapshot, gap, null))
                 .toList();
     }
@@ -145,7 +146,7 @@ public final class GapRules {
      * consumers past the gap.
      */
     public static boolean isProvedLost(PartitionSnapshot snapshot, SegmentCoverage coverage, Finding gap) {
-        boolean leaderLacksRecords = snapshot.hasLeaderOffsets() && gap.cause() != FindingCause.ONLY_LOCAL;
+        boolean leaderLacksRecords = snapshot.leaderOffsets() != null && gap.cause() != FindingCause.ONLY_LOCAL;
         if (!leaderLacksRecords || !snapshot.areObjectsDecidable()) {
             return false;
         }
@@ -169,7 +170,7 @@ public final class GapRules {
 
     private static Finding finding(PartitionSnapshot snapshot, Coverage.Gap gap, @Nullable Integer epoch) {
         FindingCause ifRemote =
-                gap.isPassed() && gap.start() > snapshot.log().start() ? FindingCause.INNER_GAP : FindingCause.GAP;
+                gap.isPassed() && gap.start() > snapshot.goneBefore() ? FindingCause.INNER_GAP : FindingCause.GAP;
         FindingCause cause = gap.position() == Coverage.Position.LOCAL ? FindingCause.ONLY_LOCAL : ifRemote;
         Finding finding = Finding.of(
                         cause,

@@ -106,7 +106,7 @@ public final class MissingRowRules {
             // only if the catalogue is in use and has recorded later uploads.
             boolean oldDuplicate = !snapshot.isPaused()
                     && segment.eventTimestampMs() < lastKnownUploadMs
-                    && covered.covers(segment, snapshot.log().start());
+                    && covered.covers(segment, snapshot.goneBefore());
             if (!oldDuplicate) {
                 selected.add(segment);
                 covered.add(segment);
@@ -144,7 +144,7 @@ public final class MissingRowRules {
             SegmentRecord row = snapshot.rows().find(segment.segmentId());
             if (row == null
                     || snapshot.isInFlight(row)
-                    || covered.covers(segment, snapshot.log().start())
+                    || covered.covers(segment, snapshot.goneBefore())
                     || mayHaveExpired(snapshot, row)) {
                 continue;
             }
@@ -170,7 +170,7 @@ public final class MissingRowRules {
                 .summary()
                 .highestOffsets()
                 .getOrDefault(row.leaderEpochs().lastEpoch(), -1L);
-        return snapshot.log().start() < 0 && row.finishedVersion() == 0 && highestFinished >= row.endOffset();
+        return snapshot.log() == null && row.finishedVersion() == 0 && highestFinished >= row.endOffset();
     }
 
     /** Prefers the custom metadata in the existing row, because that is the original value from the storage plugin. */
@@ -183,7 +183,7 @@ public final class MissingRowRules {
 
     private static Finding missingRow(PartitionSnapshot snapshot, SegmentRecord segment) {
         SegmentRecord row = snapshot.rows().find(segment.segmentId());
-        String ifCut = segment.endOffset() >= snapshot.log().end()
+        String ifCut = snapshot.isBeyondLogEnd(segment)
                 ? "; a repair can only rebuild the row once the log has reached offset " + segment.endOffset()
                 : "";
         return snapshot.finding(FindingCause.MISSING_ROW, segment, describe(row) + ifCut)

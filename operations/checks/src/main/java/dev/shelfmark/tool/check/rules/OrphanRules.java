@@ -13,6 +13,7 @@ import dev.shelfmark.tool.check.snapshot.SegmentObjects;
 import dev.shelfmark.tool.check.snapshot.TopicExistence;
 import dev.shelfmark.tool.support.cluster.Actor;
 import dev.shelfmark.tool.support.cluster.ExpiredOffsets;
+import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import dev.shelfmark.tool.support.log.RetentionLimits;
@@ -156,7 +157,7 @@ public final class OrphanRules {
         if (segment.isEmpty() || (described.isEmpty() && !isDeleted)) {
             return classifyUnreadable(objects);
         }
-        if (!isDeleted && snapshot.log().start() < 0) {
+        if (!isDeleted && snapshot.log() == null) {
             // Without the log start offset, we cannot tell an expired segment from one that has lost its row.
             return Optional.empty();
         }
@@ -165,15 +166,15 @@ public final class OrphanRules {
 
     private boolean beginsWithForgottenRecords(SegmentRecord segment, SegmentObjects objects) {
         long firstWanted = Math.max(segment.startOffset(), firstWantedOffset(segment, objects));
-        return firstWanted < snapshot.log().start();
+        return firstWanted < snapshot.goneBefore();
     }
 
     /** Returns the evidence that none of a segment's records depends on its objects; empty if there is none. */
     private Optional<String> whyUnwanted(SegmentRecord segment, SegmentObjects objects, boolean isDeleted) {
         long firstWanted = firstWantedOffset(segment, objects);
         if (segment.endOffset() < firstWanted) {
-            return Optional.of("the segment has expired, and ends before the log start offset "
-                    + snapshot.log().start());
+            return Optional.of(
+                    "the segment has expired, and ends before the log start offset " + snapshot.goneBefore());
         }
         if (intactRecords.covers(segment, firstWanted)) {
             return Optional.of("other segments contain all of its records");
@@ -193,17 +194,19 @@ public final class OrphanRules {
         boolean hasExpired = topic != null
                 && (RetentionLimits.of(topic).hasExpired(segment.maxTimestampMs(), snapshot.now()) || isFull.get());
         if (hasExpired) {
-            return snapshot.log().start();
+            return snapshot.goneBefore();
         }
         Map.Entry<Long, Long> deleted =
                 recordedDeletions.get().ceilingEntry(objects.stored().writtenMs());
-        return Math.min(snapshot.log().start(), deleted == null ? 0 : deleted.getValue());
+        return Math.min(snapshot.goneBefore(), deleted == null ? 0 : deleted.getValue());
     }
 
     private boolean isFull() {
         TopicInfo topic = Objects.requireNonNull(snapshot.topic().info());
-        return new ExpiredOffsets(topic, snapshot.log(), snapshot.onDisk(), snapshot.now())
-                .isFull(snapshot.rows().all(), coverage.segments());
+        LogRange log = snapshot.log();
+        return log != null
+                && new ExpiredOffsets(topic, log, snapshot.onDisk(), snapshot.now())
+                        .isFull(snapshot.rows().all(), coverage.segments());
     }
 
     /**
@@ -230,19 +233,19 @@ public final class OrphanRules {
      * tiered offset are still on the leader's disk, and will be uploaded.
      */
     private boolean mayFillAGap(SegmentRecord segment) {
-        if (snapshot.log().start() < 0) {
+        if (snapshot.log() == null) {
             return gaps.stream().anyMatch(gap -> GapRules.overlaps(gap, segment));
         }
-        TieredOffsets tiered = snapshot.tiered();
-        long firstUntiered = Math.max(snapshot.log().start(), snapshot.rows().highestOffset() + 1);
-        return TieredOffsets.UNKNOWN.equals(tiered)
+        TieredOffsets tiered = snapshot.leaderOffsets();
+        long firstUntiered = Math.max(snapshot.goneBefore(), snapshot.rows().highestOffset() + 1);
+        return snapshot.lacksTieredOffsets()
                 || segment.startOffset() < Math.max(firstUntiered, tiered == null ? 0 : tiered.end());
     }
 
     private Optional<Finding> lastCopyOf(SegmentRecord segment, SegmentObjects objects) {
-        String why = segment.startOffset() < snapshot.log().start()
+        String why = segment.startOffset() < snapshot.goneBefore()
                 ? "the segment begins before the log start offset "
-                        + snapshot.log().start()
+                        + snapshot.goneBefore()
                         + ", but retention would have kept its records, and nobody has recorded their deletion"
                 : "the segment's row says that it was deleted, but no other segment has all of its records";
         return possibleLastCopy(FindingCause.POSSIBLE_LAST_COPY, objects, why)
@@ -278,8 +281,8 @@ public final class OrphanRules {
     private boolean isLogProvedComplete() {
         return gaps.isEmpty()
                 && coverage.isIntact()
-                && snapshot.log().start() >= 0
-                && !TieredOffsets.UNKNOWN.equals(snapshot.tiered())
+                && snapshot.log() != null
+                && !snapshot.lacksTieredOffsets()
                 && !hasPossibleLastCopy.get();
     }
 
@@ -306,7 +309,7 @@ public final class OrphanRules {
         return row != null
                 && row.brokerId() == Actor.REPAIR
                 && wasEverFinished(row)
-                && intactRecords.covers(row, snapshot.log().start());
+                && intactRecords.covers(row, snapshot.goneBefore());
     }
 
     /**

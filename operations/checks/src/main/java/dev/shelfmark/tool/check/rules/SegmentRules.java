@@ -9,7 +9,6 @@ import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
 import dev.shelfmark.tool.check.snapshot.SegmentCoverage;
 import dev.shelfmark.tool.check.snapshot.TopicExistence;
 import dev.shelfmark.tool.support.cluster.StaleOffsets;
-import dev.shelfmark.tool.support.kafka.LogRange;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -51,8 +50,8 @@ public final class SegmentRules {
         Step missingRows = MissingRowRules.evaluate(snapshot, finishedRows.coverage());
         SegmentCoverage coverage = missingRows.coverage();
         List<Finding> damaged = FinishedRowRules.damagedObjects(snapshot, coverage);
-        LogRange retained = snapshot.retainedLog(coverage);
-        List<Finding> gaps = GapRules.evaluate(snapshot.withLog(retained), coverage);
+        PartitionSnapshot retained = snapshot.withRetainedLog(coverage);
+        List<Finding> gaps = GapRules.evaluate(retained, coverage);
         List<Finding> dangling = DanglingRowRules.evaluate(snapshot, coverage);
         List<Finding> orphans = OrphanRules.evaluate(snapshot, coverage, gaps);
         List<Finding> findings = new ArrayList<>();
@@ -61,7 +60,7 @@ public final class SegmentRules {
         // Do not report missing objects if the segment has expired anyway. Kafka's retention will remove the row, and
         // move the log start offset past it.
         findings.removeIf(finding -> finding.cause() == FindingCause.ROW_WITHOUT_OBJECT
-                && Objects.requireNonNull(finding.endOffset()) < retained.start());
+                && Objects.requireNonNull(finding.endOffset()) < retained.goneBefore());
         return findings;
     }
 
@@ -103,7 +102,7 @@ public final class SegmentRules {
         if (!StaleOffsets.existIn(summary) || !snapshot.rows().live().isEmpty()) {
             return Optional.empty();
         }
-        long first = Math.max(0, snapshot.log().start());
+        long first = snapshot.goneBefore();
         long last = Collections.max(summary.highestOffsets().values());
         if (last < first) {
             return Optional.empty();

@@ -26,9 +26,9 @@ import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.Leaders;
-import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import dev.shelfmark.tool.support.kafka.TolerantLeaders;
+import dev.shelfmark.tool.support.kafka.Unknown;
 import dev.shelfmark.tool.support.kafka.Unknown.Cause;
 import dev.shelfmark.tool.support.log.LeaderLog;
 import java.time.Duration;
@@ -44,6 +44,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
@@ -98,7 +99,10 @@ public final class CheckRun {
     private final Map<TopicPartition, UUID> existingPartitions = new HashMap<>();
     private @Nullable String whyOffsetsAreUnknown;
     private final Instant began;
-    private boolean asksForEpochEnds = true;
+
+    /** Null without brokers, and once they have failed to answer. */
+    private @Nullable AbandonedSegments abandoned;
+
     private long partitions;
     private long segments;
     private long rows;
@@ -158,42 +162,45 @@ public final class CheckRun {
 
     /** Checks each partition, and passes the result to the consumer. */
     void forEachPartition(BiConsumer<CheckedPartition, PartitionSnapshot> checked) {
-        Map<PartitionKey, TieredOffsets> offsets = readTieredOffsets();
-        reader.forEach(key -> whyOffsetsAreUnknown == null ? offsets.get(key) : TieredOffsets.UNKNOWN, first -> {
+        reader.forEach(readTieredOffsets(), first -> {
             Evaluation evaluation = evaluateUntilStable(first);
             checked.accept(conclude(evaluation), evaluation.snapshot());
         });
     }
 
-    private Map<PartitionKey, TieredOffsets> readTieredOffsets() {
-        Map<PartitionKey, TieredOffsets> offsets = new HashMap<>();
+    private Function<PartitionKey, @Nullable Answer<TieredOffsets>> readTieredOffsets() {
+        Map<PartitionKey, Answer<TieredOffsets>> offsets = new HashMap<>();
         Brokers brokers = sources.brokers();
         Leaders leaders = sources.leaders();
         if (brokers == null || leaders == null) {
-            return offsets;
+            return offsets::get;
         }
         try {
             // One partition without a leader would make the whole request time out and fail.
             Set<TopicIdPartition> leaderless = Sets.filter(brokers.leaderlessTieredPartitions(), this::isExamined);
             for (TopicIdPartition id : leaderless) {
-                offsets.put(keyOf(id), TieredOffsets.UNKNOWN);
+                offsets.put(keyOf(id), Unknown.LEADERLESS.answer());
                 omit(Unexamined.COVERAGE, noLeader(id));
             }
-            Set<TopicIdPartition> led =
-                    Sets.filter(brokers.tieredPartitions(), id -> isExamined(id) && !leaderless.contains(id));
-            leaders.tiered(Set.copyOf(led))
-                    .forEach((id, tiered) -> offsets.put(
-                            keyOf(id),
-                            tiered.is(Cause.TOO_OLD)
-                                    ? tiered.orFail("list the offsets of " + id.topicPartition())
-                                    : tiered.orElse(TieredOffsets.UNKNOWN)));
+            Set<TopicIdPartition> led = Set.copyOf(
+                    Sets.filter(brokers.tieredPartitions(), id -> isExamined(id) && !leaderless.contains(id)));
+            leaders.tiered(led).forEach((id, tiered) -> {
+                if (tiered.is(Cause.TOO_OLD)) {
+                    throw tiered.unknown().orElseThrow().failure("list the offsets of " + id.topicPartition());
+                }
+                offsets.put(keyOf(id), tiered);
+            });
+            abandoned = new AbandonedSegments(
+                    leaders, led.stream().map(TopicIdPartition::topicPartition).collect(Collectors.toSet()), began);
+            return offsets::get;
         } catch (CommandException e) {
             whyOffsetsAreUnknown =
                     "records may be missing before a partition's first segment or after its last, because the brokers' tiered offsets are unknown: "
                             + e.getMessage();
             omit(Unexamined.COVERAGE, whyOffsetsAreUnknown);
+            Unknown unknown = new Unknown(Cause.FAILED, whyOffsetsAreUnknown);
+            return key -> unknown.answer();
         }
-        return offsets;
     }
 
     private boolean isExamined(TopicIdPartition id) {
@@ -298,18 +305,17 @@ public final class CheckRun {
 
     /** Stops asking after a failure that no silent leader explains, because each may take as long as the client's timeout. */
     private PartitionSnapshot withEpochEnds(PartitionSnapshot snapshot) {
-        Leaders leaders = sources.leaders();
-        if (leaders == null || !asksForEpochEnds) {
+        if (abandoned == null) {
             return snapshot;
         }
         TopicPartition partition = snapshot.partition().topicPartition();
         try {
-            Answer<Map<Integer, Long>> ends = AbandonedSegments.epochEnds(snapshot, leaders, began);
+            Answer<Map<Integer, Long>> ends = abandoned.epochEnds(snapshot);
             return ends.is(Cause.DELETED) || (ends.known().isEmpty() && sources.isUnanswered(partition))
-                    ? snapshot.withLog(LogRange.UNKNOWN)
+                    ? snapshot.withLog(null)
                     : snapshot.withEpochEnds(ends.orFail(LeaderLog.ACTION + " " + partition));
         } catch (CommandException e) {
-            asksForEpochEnds = false;
+            abandoned = null;
             omit(Unexamined.COVERAGE, AbandonedEpochCheck.whyNotExamined(e));
             return snapshot;
         }
@@ -384,7 +390,7 @@ public final class CheckRun {
         if (whyOffsetsAreUnknown != null) {
             return Set.of(new CheckSummary.Omission(Unexamined.COVERAGE, whyOffsetsAreUnknown));
         }
-        if (TieredOffsets.UNKNOWN.equals(snapshot.tiered())) {
+        if (snapshot.lacksTieredOffsets()) {
             return Set.of(new CheckSummary.Omission(
                     Unexamined.PARTITIONS, "the partition's leader is changing; run this again"));
         }

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.check.run;
 
+import com.google.common.collect.Sets;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
@@ -18,6 +19,7 @@ import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
 import dev.shelfmark.tool.check.snapshot.Sources;
 import dev.shelfmark.tool.check.snapshot.Topics;
 import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.Leaders;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
@@ -40,6 +42,7 @@ import org.jspecify.annotations.Nullable;
 final class OutcomeCheck {
 
     private final Map<TopicIdPartition, PartitionLog> logs;
+    private final Set<TopicIdPartition> unknownLogs;
     private final Observations observations;
     private final UploadCheck uploads;
     private final RetentionCheck retention;
@@ -58,7 +61,10 @@ final class OutcomeCheck {
         CheckOptions options = checker.options();
         this.topics = checker.topics();
         Leaders leaders = sources.leaders();
-        this.logs = leaders == null ? Map.of() : leaders.logs(topics.selectedNames());
+        Map<TopicIdPartition, Answer<PartitionLog>> answers =
+                leaders == null ? Map.of() : leaders.logs(topics.selectedNames());
+        this.logs = Answer.onlyKnown(answers);
+        this.unknownLogs = Sets.difference(answers.keySet(), logs.keySet());
         this.sources = sources;
         this.observations = observations;
         this.notes = notes;
@@ -119,6 +125,7 @@ final class OutcomeCheck {
                 observations.earlier(snapshot.key(), snapshot.topic().name());
         observations.put(snapshot.key(), earlier.outdated());
         if (findings.stream().anyMatch(Finding::needsRecovery)
+                || unknownLogs.contains(snapshot.partition())
                 || sources.isUnanswered(snapshot.partition().topicPartition())) {
             return findings;
         }
@@ -129,7 +136,7 @@ final class OutcomeCheck {
         List<Finding> all = new ArrayList<>(findings);
         boolean uploadIsStalled = uploads.addStalledAttempts(snapshot, progress, all);
         boolean deletionIsStalled = retention.addStalledDeletion(snapshot, log, all);
-        if (log == null || log.whyIncomplete().isPresent()) {
+        if (log == null) {
             return all;
         }
         RemoteSize remote = remoteSize(snapshot);

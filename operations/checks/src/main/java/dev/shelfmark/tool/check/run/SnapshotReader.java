@@ -16,6 +16,7 @@ import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
 import dev.shelfmark.tool.check.snapshot.SegmentObjects;
 import dev.shelfmark.tool.check.snapshot.Sources;
 import dev.shelfmark.tool.check.snapshot.Topics;
+import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.Leaders;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
@@ -33,7 +34,6 @@ import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.LongStream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -92,19 +92,18 @@ final class SnapshotReader {
      *
      * @param tiered supplies each partition's value for {@link PartitionSnapshot#tiered}
      */
-    void forEach(Function<PartitionKey, @Nullable TieredOffsets> tiered, Consumer<PartitionSnapshot> action) {
+    void forEach(Function<PartitionKey, @Nullable Answer<TieredOffsets>> tiered, Consumer<PartitionSnapshot> action) {
         Set<PartitionKey> keys = new LinkedHashSet<>(topics.selected());
         if (index != null) {
             index.partitions().stream().filter(topics::isSelected).forEach(keys::add);
         }
         keys.removeIf(scope.partitions().negate().or(topics::isDeletedCompletely));
         keys.addAll(scope.required());
-        Map<PartitionKey, LogRange> logs = topics.logs(keys);
+        Map<PartitionKey, LogRange> logs = Answer.onlyKnown(topics.logs(keys));
         BiConsumer<PartitionKey, PartitionRows> withRows = (key, rows) -> {
             // The leader may have fallen silent since, and we must not wait for it again in each of its partitions.
             boolean isUnanswered = sources.isUnanswered(topics.partition(key).topicPartition());
-            LogRange log = isUnanswered ? LogRange.UNKNOWN : logs.getOrDefault(key, LogRange.UNKNOWN);
-            action.accept(snapshot(key, rows, log, tiered.apply(key)));
+            action.accept(snapshot(key, rows, isUnanswered ? null : logs.get(key), tiered.apply(key)));
         };
         List<PartitionKey> unread = keys.stream().sorted(ORDER).toList();
         if (endsOnly) {
@@ -115,7 +114,7 @@ final class SnapshotReader {
     }
 
     private PartitionSnapshot snapshot(
-            PartitionKey key, PartitionRows rows, LogRange log, @Nullable TieredOffsets tiered) {
+            PartitionKey key, PartitionRows rows, @Nullable LogRange log, @Nullable Answer<TieredOffsets> tiered) {
         Map<UUID, SegmentObjects> objects = index == null ? null : index.segments(key);
         KnownTopic topic = topics.topic(
                 key.topicId(),
@@ -131,14 +130,17 @@ final class SnapshotReader {
     private List<PartitionKey> readExcerpts(
             List<PartitionKey> keys,
             Map<PartitionKey, LogRange> logs,
-            Function<PartitionKey, @Nullable TieredOffsets> tiered,
+            Function<PartitionKey, @Nullable Answer<TieredOffsets>> tiered,
             BiConsumer<PartitionKey, PartitionRows> action) {
         Set<PartitionKey> unread = new LinkedHashSet<>(keys);
         List<Excerpt.Request> requests = new ArrayList<>();
         for (PartitionKey key : keys) {
-            TieredOffsets offsets = tiered.apply(key);
+            Answer<TieredOffsets> offsets = tiered.apply(key);
             Excerpt.Request request = excerptRequest(key, logs.get(key), offsets);
-            known.find(request, topics.version(key), offsets == null ? -1 : offsets.latestTiered(), checker.now())
+            long latestTiered = offsets == null
+                    ? -1
+                    : offsets.map(TieredOffsets::latestTiered).orElse(-1L);
+            known.find(request, topics.version(key), latestTiered, checker.now())
                     .ifPresentOrElse(
                             unchanged -> {
                                 unread.remove(key);
@@ -169,19 +171,18 @@ final class SnapshotReader {
      * leader's disk. The latter tell exactly how many bytes are waiting for their upload. However, the disk may hold the
      * whole log, so we ask for many such segments only if a closed segment seems to be waiting.
      */
-    private Excerpt.Request excerptRequest(PartitionKey key, @Nullable LogRange log, @Nullable TieredOffsets tiered) {
+    private Excerpt.Request excerptRequest(
+            PartitionKey key, @Nullable LogRange log, @Nullable Answer<TieredOffsets> answer) {
         if (hasOnlyLeftovers(key)) {
             return Excerpt.Request.ofLeftovers(key);
         }
         long upTo = log == null ? -1 : log.start();
+        TieredOffsets tiered = answer == null ? null : answer.known().orElse(null);
         if (tiered == null) {
             return new Excerpt.Request(key, upTo, Long.MAX_VALUE);
         }
         PartitionLog earlier = outcomes == null ? null : outcomes.log(topics.partition(key));
-        long localStart = LongStream.of(earlier == null ? -1 : earlier.localStart(), tiered.localStart())
-                .filter(offset -> offset >= 0)
-                .min()
-                .orElse(Long.MAX_VALUE);
+        long localStart = Math.min(earlier == null ? Long.MAX_VALUE : earlier.localStart(), tiered.localStart());
         boolean isNewestEnough = earlier != null
                 && estimateLocalSegments(key, earlier, tiered) > FEW_LOCAL_SEGMENTS
                 && estimateWaitingBytes(key, earlier, tiered) <= earlier.topic().segmentBytes();
@@ -283,8 +284,8 @@ final class SnapshotReader {
     /** Asks the leader again where the log begins and ends, and for its size if retention depends on that. */
     PartitionSnapshot withCurrentLog(PartitionSnapshot snapshot) {
         PartitionLog onDisk = readLocalLog(snapshot);
-        LogRange log = topics.logs(List.of(snapshot.key())).getOrDefault(snapshot.key(), snapshot.log());
-        return snapshot.withLog(log).withOnDisk(onDisk);
+        Answer<LogRange> log = topics.logs(List.of(snapshot.key())).get(snapshot.key());
+        return (log == null ? snapshot : snapshot.withLog(log.known().orElse(null))).withOnDisk(onDisk);
     }
 
     private @Nullable PartitionLog readLocalLog(PartitionSnapshot snapshot) {
@@ -294,7 +295,7 @@ final class SnapshotReader {
             return null;
         }
         return localLogs
-                .computeIfAbsent(topic.name(), name -> leaders.logs(List.of(name)))
+                .computeIfAbsent(topic.name(), name -> Answer.onlyKnown(leaders.logs(List.of(name))))
                 .get(snapshot.partition());
     }
 }

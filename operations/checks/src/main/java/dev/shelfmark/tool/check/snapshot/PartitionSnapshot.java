@@ -11,6 +11,7 @@ import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.support.cluster.Actor;
 import dev.shelfmark.tool.support.cluster.ExpiredOffsets;
+import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
@@ -27,10 +28,9 @@ import org.jspecify.annotations.Nullable;
  * What the catalogue, the brokers and the bucket say about one partition. The rules see nothing else, which makes them
  * easy to test.
  *
- * @param log where the brokers' log begins and ends; {@link LogRange#UNKNOWN} if no leader has answered
- * @param tiered the offsets that the leader considers tiered, fetched before the rows were read;
- *     {@link TieredOffsets#UNKNOWN} if the brokers did not answer, null if they were not asked or do not tier the
- *     partition
+ * @param log where the brokers' log begins and ends; null if no leader was asked, or has answered
+ * @param tiered the offsets that the leader considers tiered, fetched before the rows were read; null if the brokers
+ *     were not asked, or do not tier the partition
  * @param onDisk the leader's local log; null if it was not fetched. A check run fetches it only when a finding may
  *     depend on its size
  * @param epochEnds where the leader says that an epoch has ended, if that is earlier than its segments claim. For
@@ -42,8 +42,8 @@ public record PartitionSnapshot(
         PartitionKey key,
         KnownTopic topic,
         PartitionRows rows,
-        LogRange log,
-        @Nullable TieredOffsets tiered,
+        @Nullable LogRange log,
+        @Nullable Answer<TieredOffsets> tiered,
         @Nullable PartitionLog onDisk,
         Map<Integer, Long> epochEnds,
         @Nullable Map<UUID, SegmentObjects> objects,
@@ -55,7 +55,7 @@ public record PartitionSnapshot(
         return new PartitionSnapshot(key, topic, newRows, log, tiered, onDisk, epochEnds, objects, mode, now, options);
     }
 
-    public PartitionSnapshot withLog(LogRange newLog) {
+    public PartitionSnapshot withLog(@Nullable LogRange newLog) {
         return new PartitionSnapshot(key, topic, rows, newLog, tiered, onDisk, epochEnds, objects, mode, now, options);
     }
 
@@ -68,20 +68,21 @@ public record PartitionSnapshot(
     }
 
     /**
-     * Returns the range of offsets that should still be readable. It starts after the log start offset if the first
-     * segments are missing only because they have expired.
+     * Returns this snapshot with the range of offsets that should still be readable. That starts after the log start offset
+     * if the first segments are missing only because they have expired.
      */
-    public LogRange retainedLog(SegmentCoverage coverage) {
+    public PartitionSnapshot withRetainedLog(SegmentCoverage coverage) {
         TopicInfo info = topic.info();
-        if (info == null || tiered == null || !hasLeaderOffsets()) {
-            return log;
+        TieredOffsets offsets = leaderOffsets();
+        if (info == null || log == null || offsets == null) {
+            return this;
         }
         List<SegmentRecord> readable = coverage.segments().stream()
                 .filter(segment -> !lacksObjects(segment))
                 .toList();
         long start =
-                new ExpiredOffsets(info, log, onDisk, now).firstRetained(rows.all(), readable, tiered.localStart());
-        return new LogRange(start, log.leaderEpoch(), log.end());
+                new ExpiredOffsets(info, log, onDisk, now).firstRetained(rows.all(), readable, offsets.localStart());
+        return withLog(new LogRange(start, log.leaderEpoch(), log.end()));
     }
 
     /**
@@ -89,7 +90,8 @@ public record PartitionSnapshot(
      * holds retention back from there on, until the leader has uploaded those records itself.
      */
     public long unacknowledgedFrom() {
-        long firstUntiered = tiered == null || tiered.latestTiered() < 0 ? Long.MAX_VALUE : tiered.end();
+        TieredOffsets offsets = leaderOffsets();
+        long firstUntiered = offsets == null || offsets.latestTiered() < 0 ? Long.MAX_VALUE : offsets.end();
         return rows.in(COPY_SEGMENT_FINISHED).stream()
                 .filter(row ->
                         row.endOffset() >= firstUntiered && whyOutsideLog(row).isEmpty())
@@ -120,8 +122,17 @@ public record PartitionSnapshot(
         return !isPaused() && !Actor.isRepair(row.brokerId()) && isRecent(row.eventTimestampMs());
     }
 
+    /** Returns the offset below which the log is known to have no records, which is 0 unless a leader has answered. */
+    public long goneBefore() {
+        return log == null ? 0 : log.start();
+    }
+
     public boolean isBelowLogStart(SegmentRecord row) {
-        return row.endOffset() < log.start();
+        return row.endOffset() < goneBefore();
+    }
+
+    public boolean isBeyondLogEnd(SegmentRecord row) {
+        return log != null && row.endOffset() >= log.end();
     }
 
     /**
@@ -130,7 +141,7 @@ public record PartitionSnapshot(
      */
     public Optional<String> whyOutsideLog(SegmentRecord segment) {
         int lastEpoch = segment.leaderEpochs().lastEpoch();
-        if (!isBelowLogStart(segment) && lastEpoch < log.leaderEpoch()) {
+        if (log != null && !isBelowLogStart(segment) && lastEpoch < log.leaderEpoch()) {
             return Optional.of("the segment's last leader epoch is " + lastEpoch + ", but the log begins with epoch "
                     + log.leaderEpoch());
         }
@@ -138,7 +149,7 @@ public record PartitionSnapshot(
         if (abandoned.isPresent()) {
             return abandoned;
         }
-        if (segment.endOffset() >= log.end() && !isCutButNeeded(segment)) {
+        if (log != null && isBeyondLogEnd(segment) && !isCutButNeeded(segment)) {
             return Optional.of("the segment ends at offset " + segment.endOffset() + ", but the log ends before offset "
                     + log.end());
         }
@@ -161,14 +172,15 @@ public record PartitionSnapshot(
      * offsets in another leader epoch are no copy, because the leader may never have had that epoch.
      */
     private boolean hasOtherCopy(SegmentRecord segment) {
-        if (tiered == null || !hasLeaderOffsets()) {
+        TieredOffsets offsets = leaderOffsets();
+        if (offsets == null) {
             return false;
         }
-        long firstUntiered = tiered.end();
+        long firstUntiered = offsets.end();
         RecordSet copies = new RecordSet();
         rows.in(COPY_SEGMENT_FINISHED).stream().filter(this::hasIntactObjects).forEach(copies::add);
         return segment.epochRanges().stream()
-                .allMatch(range -> copies.covers(range, log.start(), Math.min(cutOf(range.epoch()), firstUntiered)));
+                .allMatch(range -> copies.covers(range, goneBefore(), Math.min(cutOf(range.epoch()), firstUntiered)));
     }
 
     /** Returns where the leader has cut an epoch, or {@link Long#MAX_VALUE}. */
@@ -191,7 +203,7 @@ public record PartitionSnapshot(
 
     /** Whether new records have taken the offsets of an abandoned segment, so that it is too late to bring it back. */
     public boolean isSuperseded(SegmentRecord segment) {
-        return whyAbandoned(segment).isPresent() && segment.endOffset() < log.end();
+        return whyAbandoned(segment).isPresent() && !isBeyondLogEnd(segment);
     }
 
     /**
@@ -272,9 +284,14 @@ public record PartitionSnapshot(
         return rows.all().stream().filter(this::isLost).toList();
     }
 
-    /** Whether the leader has reported its log start offset, its first local offset and its tiered offsets. */
-    public boolean hasLeaderOffsets() {
-        return tiered != null && tiered.localStart() >= 0 && log.start() >= 0;
+    /** Returns the tiered offsets if the leader has reported both them and its {@link #log}, and otherwise null. */
+    public @Nullable TieredOffsets leaderOffsets() {
+        return log == null || tiered == null ? null : tiered.known().orElse(null);
+    }
+
+    /** Whether the leader of a tiered partition was asked for its tiered offsets in vain. */
+    public boolean lacksTieredOffsets() {
+        return tiered != null && tiered.known().isEmpty();
     }
 
     /**
@@ -286,7 +303,7 @@ public record PartitionSnapshot(
     }
 
     public boolean isLeaderless() {
-        return topic.existence() == TopicExistence.PRESENT && !isTieringOff() && log.start() < 0;
+        return topic.existence() == TopicExistence.PRESENT && !isTieringOff() && log == null;
     }
 
     /**
@@ -294,7 +311,7 @@ public record PartitionSnapshot(
      * example, without the log start offset, the objects of an expired segment would seem to be lost.
      */
     public boolean isLeftOut() {
-        return options.onlyReads() && topic.existence() == TopicExistence.PRESENT && log.start() < 0;
+        return options.onlyReads() && topic.existence() == TopicExistence.PRESENT && log == null;
     }
 
     /**

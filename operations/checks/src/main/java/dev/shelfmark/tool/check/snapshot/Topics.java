@@ -21,6 +21,7 @@ import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.storage.bucket.ObjectName;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Acls;
+import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.Leaders;
 import dev.shelfmark.tool.support.kafka.LogRange;
@@ -383,7 +384,7 @@ public final class Topics {
      * Asks the leaders where the partitions' logs begin and end. The request goes by topic name, and a name may have
      * been reused, so we ask only about partitions that have a leader under the same topic id.
      */
-    public Map<PartitionKey, LogRange> logs(Collection<PartitionKey> keys) {
+    public Map<PartitionKey, Answer<LogRange>> logs(Collection<PartitionKey> keys) {
         Map<TopicPartition, PartitionKey> led = new HashMap<>();
         for (PartitionKey key : keys) {
             KnownTopic topic = topics.get(key.topicId());
@@ -391,11 +392,10 @@ public final class Topics {
                 led.put(new TopicPartition(topic.name(), key.partition()), key);
             }
         }
-        Map<PartitionKey, LogRange> logs = new HashMap<>();
+        Map<PartitionKey, Answer<LogRange>> logs = new HashMap<>();
         Leaders leaders = sources.leaders();
         if (leaders != null && !led.isEmpty()) {
-            leaders.ranges(led.keySet())
-                    .forEach((partition, log) -> logs.put(led.get(partition), log.orElse(LogRange.UNKNOWN)));
+            leaders.ranges(led.keySet()).forEach((partition, log) -> logs.put(led.get(partition), log));
         }
         return logs;
     }

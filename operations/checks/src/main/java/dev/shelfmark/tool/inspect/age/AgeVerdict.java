@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Locale;
 
 /** Whether a partition still stores a record that is older than the given time, and how we know. */
-record AgeVerdict(ListedPartition partition, Answer answer, String why) {
+record AgeVerdict(ListedPartition partition, Result answer, String why) {
     static final List<Column<AgeVerdict>> COLUMNS = List.of(
             Column.of("cluster", row -> row.partition.key().clusterId(), Form.GROUP),
             Column.of("topic", row -> row.partition.topicName()),
@@ -19,14 +19,14 @@ record AgeVerdict(ListedPartition partition, Answer answer, String why) {
             Column.of("why", AgeVerdict::why, Form.NOTE));
 
     /** The answer for several partitions is the one that comes first here. */
-    enum Answer {
+    enum Result {
         YES(ExitCode.OLD_RECORDS),
         UNKNOWN(ExitCode.REFUSED),
         NO(ExitCode.OK);
 
         final ExitCode exitCode;
 
-        Answer(ExitCode exitCode) {
+        Result(ExitCode exitCode) {
             this.exitCode = exitCode;
         }
 

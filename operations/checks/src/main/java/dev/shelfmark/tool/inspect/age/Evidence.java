@@ -76,14 +76,14 @@ final class Evidence {
 
     synchronized AgeVerdict verdictOn(ListedPartition partition) {
         if (proof != null) {
-            return new AgeVerdict(partition, AgeVerdict.Answer.YES, proof);
+            return new AgeVerdict(partition, AgeVerdict.Result.YES, proof);
         }
         if (doubts.isEmpty()) {
-            return new AgeVerdict(partition, AgeVerdict.Answer.NO, "every stored record is newer");
+            return new AgeVerdict(partition, AgeVerdict.Result.NO, "every stored record is newer");
         }
         return new AgeVerdict(
                 partition,
-                AgeVerdict.Answer.UNKNOWN,
+                AgeVerdict.Result.UNKNOWN,
                 doubts.iterator().next()
                         + (doubts.size() > 1 ? " (and " + Formats.count(doubts.size() - 1, "more reason") + ")" : ""));
     }

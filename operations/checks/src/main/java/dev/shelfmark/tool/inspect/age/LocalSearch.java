@@ -4,10 +4,13 @@ import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
+import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.OffsetKind;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TopicStatus;
+import dev.shelfmark.tool.support.kafka.Unknown;
+import dev.shelfmark.tool.support.kafka.Unknown.Cause;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,7 +26,7 @@ final class LocalSearch {
     private final Brokers brokers;
     private @Nullable Uuid topicId;
     private TopicStatus.Presence presence = TopicStatus.Presence.HIDDEN;
-    private Map<TopicIdPartition, PartitionLog> logs = Map.of();
+    private Map<TopicIdPartition, Answer<PartitionLog>> logs = Map.of();
 
     LocalSearch(Brokers brokers) {
         this.brokers = brokers;
@@ -43,11 +46,11 @@ final class LocalSearch {
         if (presence == TopicStatus.Presence.GONE) {
             return Optional.empty();
         }
-        PartitionLog log = logs.get(new TopicIdPartition(id, partition.key().partition(), topic));
-        Optional<String> whyUnknown =
-                log == null ? Optional.of("the brokers do not show the partition to this login") : log.whyIncomplete();
-        whyUnknown.ifPresent(why -> evidence.doubt("the local log was not read, because " + why));
-        return whyUnknown.isPresent() ? Optional.empty() : Optional.ofNullable(log);
+        Answer<PartitionLog> log = logs.getOrDefault(
+                new TopicIdPartition(id, partition.key().partition(), topic),
+                new Unknown(Cause.FAILED, "the brokers do not show the partition to this login").answer());
+        log.unknown().ifPresent(unknown -> evidence.doubt("the local log was not read, because " + unknown.why()));
+        return log.known();
     }
 
     /** Reads the local log, and makes sure that it accounts for all records together with the remote segments. */

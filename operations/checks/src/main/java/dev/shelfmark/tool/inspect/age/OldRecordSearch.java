@@ -43,7 +43,7 @@ public final class OldRecordSearch {
     /** The reasons why no partition can get the answer no. */
     private final List<String> doubts = new ArrayList<>();
 
-    private final Multiset<AgeVerdict.Answer> answers = EnumMultiset.create(AgeVerdict.Answer.class);
+    private final Multiset<AgeVerdict.Result> answers = EnumMultiset.create(AgeVerdict.Result.class);
 
     /**
      * Prepares a search.
@@ -181,11 +181,11 @@ public final class OldRecordSearch {
 
     private ExitCode summarize() {
         progress.line("records older than " + Formats.time(cutOff) + ": "
-                + Stream.of(AgeVerdict.Answer.values())
+                + Stream.of(AgeVerdict.Result.values())
                         .filter(answers::contains)
                         .map(answer -> answer.label() + " in " + Formats.count(answers.count(answer), "partition"))
                         .collect(Collectors.joining(", ")));
-        if (answers.contains(AgeVerdict.Answer.NO)) {
+        if (answers.contains(AgeVerdict.Result.NO)) {
             progress.note(
                     "this does not cover the followers' disks, backups, or versions that the bucket keeps of deleted objects");
         }

@@ -95,7 +95,7 @@ final class OldRecordsTest {
                         50,
                         50,
                         OptionalLong.of(100),
-                        NEW));
+                        OptionalLong.of(NEW)));
     }
 
     private Shell.Result read(String options) {
@@ -285,7 +285,16 @@ final class OldRecordsTest {
         TopicInfo topic = MemoryBrokers.tiered(partition.topic(), "remote.storage.enable=false");
         brokers.putLog(
                 partition,
-                new PartitionLog(partition.topicPartition(), topic, 1, 0, 0, 50, 50, OptionalLong.of(100), NEW));
+                new PartitionLog(
+                        partition.topicPartition(),
+                        topic,
+                        1,
+                        0,
+                        0,
+                        50,
+                        50,
+                        OptionalLong.of(100),
+                        OptionalLong.of(NEW)));
     }
 
     @Test

@@ -8,6 +8,7 @@ import dev.shelfmark.tool.restore.files.Plan;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.groups.LostRange;
+import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.Unknown;
@@ -56,7 +57,8 @@ final class ResumedRetention {
     ResumedRetention(Brokers brokers, CatalogueStore store, List<Plan.Partition> partitions) {
         this.logs = LeaderLog.require(
                 brokers, partitions.stream().map(Plan.Partition::name).collect(Collectors.toSet()));
-        this.disks = brokers.logs(partitions.stream().map(Plan.Partition::topic).collect(Collectors.toSet()));
+        this.disks = Answer.onlyKnown(
+                brokers.logs(partitions.stream().map(Plan.Partition::topic).collect(Collectors.toSet())));
         this.store = store;
         this.clusterId = brokers.clusterId();
     }

@@ -72,8 +72,8 @@ record TargetTopic(KafkaClients kafka, String name, RemoteStorage storage, Runna
         Map<Integer, Position> positions = new HashMap<>();
         for (DeletedLog log : logs) {
             TopicPartition partition = new TopicPartition(name, log.number());
-            LogRange range = ranges.getOrDefault(partition, LogRange.UNKNOWN);
-            if (range.start() != 0) {
+            LogRange range = ranges.get(partition);
+            if (range == null || range.start() != 0) {
                 throw notEmpty(partition, 0);
             }
             positions.put(log.number(), range.end() == 0 ? new Position(0, 0) : compare(log, partition, range.end()));

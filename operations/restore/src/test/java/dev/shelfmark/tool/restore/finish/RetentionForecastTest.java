@@ -98,7 +98,7 @@ class RetentionForecastTest {
                         500,
                         500,
                         localSegments * SEGMENT < 0 ? OptionalLong.empty() : OptionalLong.of(localSegments * SEGMENT),
-                        0));
+                        OptionalLong.of(0)));
         var log = new Plan.Log(0, 300, new TreeMap<>(), 0, 0, 0, 0);
         var partitions = List.of(new Plan.Partition("orders", topicId, 0, List.of(1), log, -1));
         return new ResumedRetention(shell.brokers, shell.store(), partitions)

@@ -18,6 +18,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -151,21 +152,23 @@ public record ClusterRecords(StoreAdministration administration, Clock clock, St
      * @param checkCancelled throws to end the wait
      */
     public BulkLoader claim(String clusterId, ClusterState during, Consumer<String> notices, Runnable checkCancelled) {
-        Deadline deadline = Deadline.in(CLAIM_TERM.multipliedBy(2));
-        LoadClaim first = administration.claimLoad(clusterId, during, user, CLAIM_TERM);
-        if (first instanceof LoadClaim.Held held) {
-            notices.accept("waiting: a command started by " + held.holder()
-                    + " is still running or was killed; its lock expires at " + held.until());
+        Supplier<LoadClaim> attempt = () -> administration.claimLoad(clusterId, during, user, CLAIM_TERM);
+        LoadClaim claim = attempt.get();
+        if (claim instanceof LoadClaim.Held first) {
+            notices.accept("waiting: a command started by " + first.holder()
+                    + " is still running or was killed; its lock expires at " + first.until());
+            claim = Deadline.in(CLAIM_TERM.multipliedBy(2))
+                    .poll(
+                            PAUSE,
+                            () -> {
+                                checkCancelled.run();
+                                return attempt.get();
+                            },
+                            latest -> !latest.equals(first));
         }
-        LoadClaim claim = first;
-        while (claim instanceof LoadClaim.Held held) {
-            if (!held.equals(first) || deadline.passed() || !Ticker.SYSTEM.sleep(PAUSE)) {
-                throw CommandException.refused(
-                        "another import or repair of cluster " + clusterId + " is running, started by " + held.holder()
-                                + ". Let it finish, or stop it and run this again");
-            }
-            checkCancelled.run();
-            claim = administration.claimLoad(clusterId, during, user, CLAIM_TERM);
+        if (claim instanceof LoadClaim.Held held) {
+            throw CommandException.refused("another import or repair of cluster " + clusterId
+                    + " is running, started by " + held.holder() + ". Let it finish, or stop it and run this again");
         }
         return ((LoadClaim.Granted) claim).loader();
     }

@@ -8,6 +8,7 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
+import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
@@ -152,8 +153,8 @@ public record ExpiredOffsets(
                 .map(gap -> gap.partition().topicPartition())
                 .collect(Collectors.toSet());
         Map<TopicPartition, LogRange> logs = brokers.logRanges(partitions);
-        Map<TopicIdPartition, PartitionLog> onDisk =
-                brokers.logs(partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet()));
+        Map<TopicIdPartition, PartitionLog> onDisk = Answer.onlyKnown(
+                brokers.logs(partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet())));
         List<Coverage.Gap> left = new ArrayList<>();
         for (Coverage.Gap gap : gaps) {
             TopicIdPartition id = gap.partition();

@@ -28,7 +28,7 @@ public record Answer<T>(Optional<T> known, Optional<Unknown> unknown) {
         return values;
     }
 
-    /** Returns only the known values, for a caller that reports the others through {@link TolerantLeaders#explain}. */
+    /** Returns only the known values, for a caller that reports the others, or assumes the worst of a missing one. */
     public static <P, T> Map<P, T> onlyKnown(Map<P, Answer<T>> answers) {
         Map<P, T> values = new HashMap<>();
         answers.forEach((partition, answer) -> answer.known.ifPresent(value -> values.put(partition, value)));

@@ -122,12 +122,12 @@ public interface Brokers extends Leaders, AutoCloseable {
     }
 
     @Override
-    default Map<TopicIdPartition, PartitionLog> logs(Collection<String> topics) {
+    default Map<TopicIdPartition, Answer<PartitionLog>> logs(Collection<String> topics) {
         return logs(topics, Set.of());
     }
 
-    /** Like {@link #logs(Collection)}, but does not wait for the skipped partitions, whose offsets stay unknown. */
-    Map<TopicIdPartition, PartitionLog> logs(Collection<String> topics, Set<TopicPartition> skipped);
+    /** Like {@link #logs(Collection)}, but does not wait for the skipped partitions, which stay unknown. */
+    Map<TopicIdPartition, Answer<PartitionLog>> logs(Collection<String> topics, Set<TopicPartition> skipped);
 
     /**
      * Like {@link #offsets}, but a partition is unknown if it has no leader, or if that has not answered within ten

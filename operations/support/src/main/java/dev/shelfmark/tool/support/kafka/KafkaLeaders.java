@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.support.kafka;
 
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.kafka.Unknown.Cause;
@@ -15,6 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.DescribeLogDirsOptions;
@@ -70,7 +72,9 @@ public class KafkaLeaders implements Leaders {
         return leaders -> {
             var answers = replicas.askAsConsumer(leaders, kind.timestamp, isolation, kafka.requestTimeout());
             answers.replaceAll((leader, answer) ->
-                    answer.is(Cause.SILENT) ? kind.silenceOf(leader.broker()).answer() : answer);
+                    answer.is(Cause.SILENT) || answer.map(kind::isMissingIn).orElse(false)
+                            ? kind.silenceOf(leader.broker()).answer()
+                            : answer);
             return answers;
         };
     }
@@ -130,60 +134,67 @@ public class KafkaLeaders implements Leaders {
     }
 
     @Override
-    public Map<TopicIdPartition, PartitionLog> logs(Collection<String> topics) {
+    public Map<TopicIdPartition, Answer<PartitionLog>> logs(Collection<String> topics) {
         return logs(topics, Set.of());
     }
 
     /** See {@link Brokers#logs(Collection, Set)}. */
-    public Map<TopicIdPartition, PartitionLog> logs(Collection<String> topics, Set<TopicPartition> skipped) {
+    public Map<TopicIdPartition, Answer<PartitionLog>> logs(Collection<String> topics, Set<TopicPartition> skipped) {
         Map<TopicPartition, Assignment> assignments = replicas.assignments(topics);
         Function<String, TopicInfo> settings = kafka.settings(topics);
-        Map<TopicPartition, Assignment> answering = new HashMap<>(assignments);
-        answering.keySet().removeAll(skipped);
-        var start = offsetsOf(answering.keySet(), OffsetKind.START, IsolationLevel.READ_UNCOMMITTED);
-        var localStart = offsetsOf(answering.keySet(), OffsetKind.LOCAL_START, IsolationLevel.READ_UNCOMMITTED);
-        var sizes = sizesOn(answering.values().stream().map(Assignment::leader).filter(id -> id >= 0));
-        var end = offsetsOf(answering.keySet(), OffsetKind.END, IsolationLevel.READ_UNCOMMITTED);
+        Map<TopicPartition, Unknown> unknown = new HashMap<>(
+                Maps.asMap(skipped, partition -> new Unknown(Cause.SILENT, "its leader has not answered")));
+        // A view, which loses each partition that fails to answer, so that we wait for it only once.
+        Set<TopicPartition> answering = Sets.difference(assignments.keySet(), unknown.keySet());
+        var start = offsetsOf(answering, OffsetKind.START, IsolationLevel.READ_UNCOMMITTED, unknown);
+        var localStart = offsetsOf(answering, OffsetKind.LOCAL_START, IsolationLevel.READ_UNCOMMITTED, unknown);
+        var sizes = sizesOn(Maps.filterKeys(assignments, answering::contains).values().stream()
+                .filter(Assignment::hasLeader)
+                .map(Assignment::leader));
+        var end = offsetsOf(answering, OffsetKind.END, IsolationLevel.READ_UNCOMMITTED, unknown);
         // Ask after the end offsets, so that records written in between do not look like an open transaction.
-        var stable = offsetsOf(answering.keySet(), OffsetKind.END, IsolationLevel.READ_COMMITTED);
-        var newest = lookUp(answering.keySet(), ListOffsetsRequest.MAX_TIMESTAMP);
-        // Callers cannot tell a missing answer from a log without timestamps.
+        var stable = offsetsOf(answering, OffsetKind.END, IsolationLevel.READ_COMMITTED, unknown);
+        var newest = lookUp(answering, ListOffsetsRequest.MAX_TIMESTAMP);
         newest.values().forEach(answer -> warnOnce("list the newest timestamps", answer));
 
-        Map<TopicIdPartition, PartitionLog> logs = new HashMap<>();
-        assignments.forEach((partition, assignment) -> logs.put(
-                new TopicIdPartition(assignment.topicId(), partition),
-                new PartitionLog(
-                        partition,
-                        settings.apply(partition.topic()),
-                        assignment.leader(),
-                        start.getOrDefault(partition, -1L),
-                        localStart.getOrDefault(partition, -1L),
-                        stable.getOrDefault(partition, -1L),
-                        end.getOrDefault(partition, -1L),
-                        Stream.ofNullable(
-                                        sizes.getOrDefault(partition, Map.of()).get(assignment.leader()))
-                                .mapToLong(size -> size)
-                                .findAny(),
-                        newest.getOrDefault(partition, Unknown.LEADERLESS.answer())
-                                .map(ListOffsetsResultInfo::timestamp)
-                                .orElse(-1L))));
+        Map<TopicIdPartition, Answer<PartitionLog>> logs = new HashMap<>();
+        assignments.forEach((partition, assignment) -> {
+            Unknown why = unknown.getOrDefault(partition, assignment.hasLeader() ? null : Unknown.LEADERLESS);
+            logs.put(
+                    new TopicIdPartition(assignment.topicId(), partition),
+                    why != null
+                            ? why.answer()
+                            : Answer.of(new PartitionLog(
+                                    partition,
+                                    settings.apply(partition.topic()),
+                                    assignment.leader(),
+                                    start.applyAsLong(partition),
+                                    localStart.applyAsLong(partition),
+                                    stable.applyAsLong(partition),
+                                    end.applyAsLong(partition),
+                                    Stream.ofNullable(sizes.getOrDefault(partition, Map.of())
+                                                    .get(assignment.leader()))
+                                            .mapToLong(size -> size)
+                                            .findAny(),
+                                    Objects.requireNonNull(newest.get(partition)).known().stream()
+                                            .mapToLong(ListOffsetsResultInfo::timestamp)
+                                            .findAny())));
+        });
         return logs;
     }
 
-    /** Returns the known offsets, and removes the silent partitions from {@code answering}, so that we wait only once. */
-    private Map<TopicPartition, Long> offsetsOf(
-            Set<TopicPartition> answering, OffsetKind kind, IsolationLevel isolation) {
-        Map<TopicPartition, Long> offsets = new HashMap<>();
-        ask(answering, false, question(kind, isolation)).forEach((partition, answer) -> {
-            answer.known().ifPresent(found -> offsets.put(partition, found.offset()));
-            if (answer.is(Cause.FAILED) || answer.is(Cause.TOO_OLD)) {
-                warnOnce("list offsets", answer);
-            } else if (answer.known().isEmpty()) {
-                answering.remove(partition);
-            }
-        });
-        return offsets;
+    /** Returns a lookup of the known offsets, and adds the other partitions to {@code unknown}. */
+    private ToLongFunction<TopicPartition> offsetsOf(
+            Set<TopicPartition> partitions,
+            OffsetKind kind,
+            IsolationLevel isolation,
+            Map<TopicPartition, Unknown> unknown) {
+        var answers = ask(partitions, false, question(kind, isolation));
+        answers.forEach((partition, answer) -> answer.unknown().ifPresent(why -> unknown.put(partition, why)));
+        return partition -> Objects.requireNonNull(answers.get(partition))
+                .known()
+                .orElseThrow()
+                .offset();
     }
 
     /** See {@link Brokers#firstRecordSince}. */

@@ -33,9 +33,9 @@ public interface Leaders {
 
     /**
      * Returns the logs of all partitions of these topics, skipping topics that do not exist. In both ways of asking, a
-     * number that a leader does not tell is -1. This works even while tiered storage is paused.
+     * leader's silence gives an unknown. This works even while tiered storage is paused.
      */
-    Map<TopicIdPartition, PartitionLog> logs(Collection<String> topics);
+    Map<TopicIdPartition, Answer<PartitionLog>> logs(Collection<String> topics);
 
     /** Returns where each log begins and ends. */
     default Map<TopicPartition, Answer<LogRange>> ranges(Set<TopicPartition> partitions) {

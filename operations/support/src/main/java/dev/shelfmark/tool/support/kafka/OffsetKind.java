@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.support.kafka;
 
 import dev.shelfmark.tool.support.kafka.Unknown.Cause;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /** The offsets that a broker can be asked for. */
@@ -20,6 +21,11 @@ public enum OffsetKind {
         this.timestamp = timestamp;
     }
 
+    /** Whether a leader has answered with -1 for an offset that every log has. */
+    boolean isMissingIn(ListOffsetsResultInfo answer) {
+        return this != LATEST_TIERED && answer.offset() < 0;
+    }
+
     /**
      * Returns the likely reason why a leader has not told this offset. A working leader always reports where its log
      * starts, but a new one holds the later offsets back until its high watermark has caught up, which needs enough
@@ -32,6 +38,6 @@ public enum OffsetKind {
             case END -> "does not report where the log ends" + BELOW_MIN_ISR;
             case LATEST_TIERED -> "does not report where the tiered records end" + BELOW_MIN_ISR;
         };
-        return leader < 0 ? Unknown.LEADERLESS : new Unknown(Cause.SILENT, "broker " + leader + " " + what);
+        return new Unknown(Cause.SILENT, "broker " + leader + " " + what);
     }
 }

@@ -1,11 +1,10 @@
 package dev.shelfmark.tool.support.kafka;
 
-import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * The log of a partition, as its leader reports it. An unknown leader, offset or timestamp is -1.
+ * The log of a partition, whose leader has told all of its offsets.
  *
  * @param leader the leader's broker id
  * @param start the log start offset
@@ -13,7 +12,8 @@ import org.apache.kafka.common.TopicPartition;
  * @param stable the first offset of the oldest open transaction, or {@code end}
  * @param end the offset after the last record that all in-sync replicas have
  * @param bytes the size on the leader's disk; known if the login may describe the cluster
- * @param newestMs the greatest timestamp on the leader's disk, in milliseconds since 1970
+ * @param newestMs the greatest timestamp on the leader's disk, in milliseconds since 1970, which is -1 if no record has
+ *     one; empty if the leader has not told it
  */
 public record PartitionLog(
         TopicPartition partition,
@@ -24,23 +24,16 @@ public record PartitionLog(
         long stable,
         long end,
         OptionalLong bytes,
-        long newestMs) {
+        OptionalLong newestMs) {
 
     /** Whether some records are no longer on the leader's disk, so that they are read from the remote storage. */
     public boolean hasRemoteOnlyRecords() {
-        return topic.tiered() && start >= 0 && start < localStart;
+        return topic.tiered() && start < localStart;
     }
 
-    /** Returns the likely reason why an offset is unknown, as a clause that can follow "because"; empty if none is. */
-    public Optional<String> whyIncomplete() {
-        return unknown().map(Unknown::why);
-    }
-
-    Optional<Unknown> unknown() {
-        if (start < 0 || localStart < 0) {
-            return Optional.of(OffsetKind.START.silenceOf(leader));
-        }
-        return end < 0 || stable < 0 ? Optional.of(OffsetKind.END.silenceOf(leader)) : Optional.empty();
+    /** Whether the leader's disk is known to have a record that is dated later than this. */
+    public boolean hasRecordAfter(long timestampMs) {
+        return newestMs.isPresent() && newestMs.getAsLong() > timestampMs;
     }
 
     /** Returns the same log with another size on disk. */

@@ -9,9 +9,6 @@ package dev.shelfmark.tool.support.kafka;
  *     uploads records up to this offset again, and local retention may delete them
  */
 public record TieredOffsets(long localStart, long latestTiered) {
-    /** Used when a leader could not be asked. */
-    public static final TieredOffsets UNKNOWN = new TieredOffsets(-1, -1);
-
     /** Returns the exclusive end of the offsets that finished segments must cover. */
     public long end() {
         return Math.max(localStart, latestTiered + 1);

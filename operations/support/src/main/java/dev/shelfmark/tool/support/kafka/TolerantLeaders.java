@@ -54,17 +54,17 @@ public final class TolerantLeaders implements Leaders {
     }
 
     @Override
-    public Map<TopicIdPartition, PartitionLog> logs(Collection<String> topics) {
-        Map<TopicIdPartition, PartitionLog> logs = brokers.logs(topics, whyUnanswered.keySet());
+    public Map<TopicIdPartition, Answer<PartitionLog>> logs(Collection<String> topics) {
+        var logs = brokers.logs(topics, whyUnanswered.keySet());
         int known = whyUnanswered.size();
         Set<TopicPartition> led = new HashSet<>();
-        for (PartitionLog log : logs.values()) {
+        logs.forEach((id, log) -> {
             // Callers report the partitions that have never had a leader, but cannot know of one that has lost it.
-            if (log.leader() >= 0 || asked.contains(log.partition())) {
-                led.add(log.partition());
-                log.unknown().ifPresent(why -> whyUnanswered.putIfAbsent(log.partition(), why));
+            if (!log.is(Cause.NO_LEADER) || asked.contains(id.topicPartition())) {
+                led.add(id.topicPartition());
+                log.unknown().ifPresent(why -> whyUnanswered.putIfAbsent(id.topicPartition(), why));
             }
-        }
+        });
         afterAsking(led, known);
         return logs;
     }

@@ -4,11 +4,14 @@ import dev.shelfmark.catalogue.rules.SmallestCover;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +57,7 @@ public record CountedLog(List<SegmentRecord> segments, long start, long untiered
 
     /** Returns how much of the leader's disk none of these segments has, if the leader has told its size. */
     public static OptionalLong untieredBytes(Collection<SegmentRecord> segments, @Nullable PartitionLog log) {
-        return log == null || log.bytes().isEmpty() || log.localStart() < 0
+        return log == null || log.bytes().isEmpty()
                 ? OptionalLong.empty()
                 : OptionalLong.of(Math.max(
                         0,
@@ -82,6 +85,29 @@ public record CountedLog(List<SegmentRecord> segments, long start, long untiered
             newStart = Math.max(newStart, segment.endOffset() + 1);
         }
         return new Cycle(newStart, null, bytes);
+    }
+
+    /**
+     * Returns how many of the oldest segments a {@link #cycle} deletes at least, for a caller that does not know which of
+     * the overlapping segments the leader counts. A segment therefore takes all that overlap it out of the log's size.
+     *
+     * @param mayBeHidden the segments that add nothing to the log's size, because the leader may not count them
+     */
+    public int leastDeleted(Predicate<SegmentRecord> mayBeHidden, RetentionLimits limits, Instant now) {
+        Queue<SegmentRecord> counted = new ArrayDeque<>(segments);
+        counted.removeIf(mayBeHidden);
+        long bytes = bytesOf(counted) + untieredBytes;
+        int deleted = 0;
+        for (SegmentRecord segment : segments) {
+            while (!counted.isEmpty() && counted.element().startOffset() <= segment.endOffset()) {
+                bytes -= counted.remove().sizeInBytes();
+            }
+            if (!limits.deletes(segment.maxTimestampMs(), bytes, now)) {
+                break;
+            }
+            deleted++;
+        }
+        return deleted;
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.support.log;
 
+import com.google.common.math.LongMath;
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
@@ -56,12 +57,8 @@ public final class UploadProgress {
         NOT_STARTED
     }
 
-    /**
-     * Stalled uploads.
-     *
-     * @param broker the broker that should upload; null if the partition has no leader
-     */
-    public record Stall(Cause cause, @Nullable Integer broker, Instant since, String detail, String advice) {}
+    /** Stalled uploads, with the broker that should make them. */
+    public record Stall(Cause cause, int broker, Instant since, String detail, String advice) {}
 
     /**
      * A snapshot from when we first saw an offset waiting for upload. Kafka closes a segment at the first record that
@@ -90,7 +87,7 @@ public final class UploadProgress {
      *
      * @param rows the partition's rows, in any order. Include the deleted ones, because Kafka deletes the row of a
      *     failed upload
-     * @param log null if the brokers were not asked
+     * @param log null if the brokers were not asked, or have not answered
      */
     public UploadProgress(PartitionSummary summary, Collection<SegmentRecord> rows, @Nullable PartitionLog log) {
         this(summary, rows, log, true);
@@ -148,7 +145,7 @@ public final class UploadProgress {
     }
 
     private boolean isBeyondLogEnd(long offset) {
-        return log != null && log.end() >= 0 && offset >= log.end();
+        return log != null && offset >= log.end();
     }
 
     private long logStart() {
@@ -230,7 +227,7 @@ public final class UploadProgress {
      * @param earlier the previous result, which stays valid until that offset is uploaded or {@code segment.ms} changes
      */
     public @Nullable FirstWaiting firstWaiting(@Nullable FirstWaiting earlier) {
-        if (log == null || !recordsWait() || log.newestMs() <= max(tiered, SegmentRecord::maxTimestampMs)) {
+        if (log == null || !recordsWait() || !log.hasRecordAfter(newestTieredMs())) {
             return null;
         }
         long segmentMs = log.topic().segmentMs();
@@ -238,7 +235,10 @@ public final class UploadProgress {
         return isValid
                 ? earlier
                 : new FirstWaiting(
-                        nextOffset(), log.newestMs(), segmentMs, log.bytes().orElse(-1));
+                        nextOffset(),
+                        log.newestMs().orElseThrow(),
+                        segmentMs,
+                        log.bytes().orElse(-1));
     }
 
     /**
@@ -267,15 +267,15 @@ public final class UploadProgress {
         long segmentBytes = log.topic().segmentBytes();
         long dueMs = lagMs == 0 ? Long.MAX_VALUE : now.toEpochMilli() - lagMs;
         boolean closedByTime = first != null
-                && log.newestMs() - first.newestMs() > first.segmentMs()
+                && isSpanAbove(first.segmentMs(), first.newestMs(), log)
                 && dueMs - first.segmentMs() >= first.newestMs();
         double dueBytes = 0;
-        if (log.newestMs() <= dueMs) {
+        if (lagMs == 0 || (log.newestMs().isPresent() && !log.hasRecordAfter(dueMs))) {
             dueBytes = waitingBytes() - segmentBytes;
         } else if (waitingBytes() > 2 * segmentBytes
-                && !isInTheFuture(log.newestMs(), now)
+                && log.newestMs().stream().anyMatch(newestMs -> !isInTheFuture(newestMs, now))
                 // Looking up a timestamp that lies within the tiered segments would cause a remote read.
-                && max(tiered, SegmentRecord::maxTimestampMs) <= dueMs) {
+                && newestTieredMs() <= dueMs) {
             long offset = firstOffsetSince.applyAsLong(dueMs + 1);
             // With a delay, a healthy partition is always close to the limit, so the estimate needs a margin.
             dueBytes = offset < 0 ? 0 : waitingBytesBefore(offset, log) - 2 * segmentBytes;
@@ -327,10 +327,6 @@ public final class UploadProgress {
     }
 
     private Stall notStarted(PartitionLog log, Instant since, String what) {
-        if (log.leader() < 0) {
-            String detail = what + ", and the partition has no leader";
-            return new Stall(Cause.NOT_STARTED, null, since, detail, "Start one of its replicas.");
-        }
         if (waitsForTransaction()) {
             String detail = "a transaction is open at offset " + log.stable()
                     + ", and Kafka does not upload past an open transaction: " + what;
@@ -353,7 +349,7 @@ public final class UploadProgress {
      * their average size.
      */
     public boolean waitsForTransaction() {
-        if (log == null || log.stable() < 0 || log.stable() >= log.end() || !recordsWait() || !attempts.isEmpty()) {
+        if (log == null || log.stable() >= log.end() || !recordsWait() || !attempts.isEmpty()) {
             return false;
         }
         return waitingBytesBefore(log.stable(), log) <= log.topic().segmentBytes();
@@ -361,21 +357,27 @@ public final class UploadProgress {
 
     /** Whether the waiting records span more than {@code segment.ms}, which nearly always means that a segment is closed. */
     public boolean hasSegmentClosedByTime(Brokers brokers) {
-        if (log == null
-                || log.newestMs() - max(tiered, SegmentRecord::maxTimestampMs)
-                        <= log.topic().segmentMs()) {
+        if (log == null || !isSpanAbove(log.topic().segmentMs(), newestTieredMs(), log)) {
             return false;
         }
         long firstMs = firstWaitingMs(brokers);
-        return firstMs >= 0 && log.newestMs() - firstMs > log.topic().segmentMs();
+        return firstMs >= 0 && isSpanAbove(log.topic().segmentMs(), firstMs, log);
+    }
+
+    /** Whether the log's newest record is known to be more than {@code spanMs} later than a time. */
+    private static boolean isSpanAbove(long spanMs, long fromMs, PartitionLog log) {
+        return log.hasRecordAfter(LongMath.saturatedAdd(fromMs, spanMs));
+    }
+
+    private long newestTieredMs() {
+        return max(tiered, SegmentRecord::maxTimestampMs);
     }
 
     /** The timestamp of the first record that is newer than all tiered ones, or -1. Causes no remote read. */
     public long firstWaitingMs(Brokers brokers) {
-        long newestTieredMs = max(tiered, SegmentRecord::maxTimestampMs);
-        return log == null || log.newestMs() <= newestTieredMs
+        return log == null || !log.hasRecordAfter(newestTieredMs())
                 ? -1
-                : brokers.firstRecordSince(log.partition(), newestTieredMs + 1)
+                : brokers.firstRecordSince(log.partition(), newestTieredMs() + 1)
                         .map(ListOffsetsResultInfo::timestamp)
                         .orElse(-1L);
     }

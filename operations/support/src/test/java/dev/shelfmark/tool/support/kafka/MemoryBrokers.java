@@ -353,7 +353,7 @@ public final class MemoryBrokers implements Brokers {
     public Set<Integer> before39 = Set.of();
 
     @Override
-    public Map<TopicIdPartition, PartitionLog> logs(Collection<String> names, Set<TopicPartition> skipped) {
+    public Map<TopicIdPartition, Answer<PartitionLog>> logs(Collection<String> names, Set<TopicPartition> skipped) {
         onLogs.run();
         Map<TopicIdPartition, PartitionLog> asked = new HashMap<>(logs);
         asked.keySet().removeIf(partition -> !names.contains(partition.topic()));
@@ -365,23 +365,19 @@ public final class MemoryBrokers implements Brokers {
                 OffsetKind.START,
                 OffsetKind.LOCAL_START,
                 OffsetKind.END);
-        asked.replaceAll((id, log) -> without(
-                log,
-                skipped.contains(log.partition()) ? EnumSet.allOf(OffsetKind.class) : unanswered.get(log.partition())));
-        return asked;
+        return Map.copyOf(Maps.transformValues(asked, log -> answerWith(log, skipped.contains(log.partition()))));
     }
 
-    private static PartitionLog without(PartitionLog log, Set<OffsetKind> missing) {
-        return new PartitionLog(
-                log.partition(),
-                log.topic(),
-                log.leader(),
-                missing.contains(OffsetKind.START) ? -1 : log.start(),
-                missing.contains(OffsetKind.LOCAL_START) ? -1 : log.localStart(),
-                missing.contains(OffsetKind.END) ? -1 : log.stable(),
-                missing.contains(OffsetKind.END) ? -1 : log.end(),
-                log.bytes(),
-                log.newestMs());
+    /** A test gives a log the leader -1 to say that it has none. */
+    private Answer<PartitionLog> answerWith(PartitionLog log, boolean isSkipped) {
+        if (log.leader() < 0) {
+            return Unknown.LEADERLESS.answer();
+        }
+        return Stream.of(OffsetKind.START, OffsetKind.LOCAL_START, OffsetKind.END)
+                .filter(kind -> isSkipped || unanswered.containsEntry(log.partition(), kind))
+                .findFirst()
+                .map(kind -> kind.silenceOf(log.leader()).<PartitionLog>answer())
+                .orElse(Answer.of(log));
     }
 
     /** How leaders answer a probe of a partition that has records only in the remote storage. */

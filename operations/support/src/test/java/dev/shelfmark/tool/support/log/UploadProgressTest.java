@@ -104,8 +104,8 @@ final class UploadProgressTest {
     void aSegmentIsClosedByTimeOnlyOnceWeHaveSeenItsRecordsGetNewer() {
         // These records could all be in one batch of a mirror, which closes no segment.
         brokers.timestamps.put(PARTITION, new TreeSet<>(Set.of(ago(20 * DAY), ago(8 * DAY))));
-        PartitionLog before =
-                new PartitionLog(PARTITION, topic, 2, 0, 21, 71, 71, OptionalLong.of(5_000), ago(8 * DAY));
+        PartitionLog before = new PartitionLog(
+                PARTITION, topic, 2, 0, 21, 71, 71, OptionalLong.of(5_000), OptionalLong.of(ago(8 * DAY)));
         FirstWaiting first = progress(before).firstWaiting(null);
         assertThat(lastDue(before, first)).isEqualTo(-1);
 
@@ -120,12 +120,14 @@ final class UploadProgressTest {
 
     @Test
     void anOpenTransactionIsTheOnlyCauseNamedUnlessWholeSegmentsLieBeforeIt() {
-        assertThat(progress(new PartitionLog(PARTITION, topic, 2, 0, 21, 25, 71, OptionalLong.of(3 * GIB), ago(60)))
+        assertThat(progress(new PartitionLog(
+                                PARTITION, topic, 2, 0, 21, 25, 71, OptionalLong.of(3 * GIB), OptionalLong.of(ago(60))))
                         .stallSince(NOW)
                         .advice())
                 .isEqualTo(
                         "The producer has to commit or abort the transaction. If the transaction is hanging, you can find it with 'kafka-transactions.sh find-hanging'.");
-        assertThat(progress(new PartitionLog(PARTITION, topic, 2, 0, 21, 70, 71, OptionalLong.of(3 * GIB), ago(60)))
+        assertThat(progress(new PartitionLog(
+                                PARTITION, topic, 2, 0, 21, 70, 71, OptionalLong.of(3 * GIB), OptionalLong.of(ago(60))))
                         .stallSince(NOW)
                         .cause())
                 .isEqualTo(UploadProgress.Cause.NOT_STARTED);
@@ -134,7 +136,8 @@ final class UploadProgressTest {
     @Test
     void aDelayedUploadIsDueAfterItsDelay() {
         topic = MemoryBrokers.tiered("orders", "remote.copy.lag.ms=3600000");
-        PartitionLog log = new PartitionLog(PARTITION, topic, 2, 0, 21, 25, 71, OptionalLong.of(3 * GIB), ago(0));
+        PartitionLog log =
+                new PartitionLog(PARTITION, topic, 2, 0, 21, 25, 71, OptionalLong.of(3 * GIB), OptionalLong.of(ago(0)));
         brokers.offsetsByTimestamp.putAll(Map.of(ago(90), 21L, ago(59), 30L, ago(0), 70L));
         assertThat(isDue(log)).as("the first segment is still young").isFalse();
 
@@ -166,9 +169,11 @@ final class UploadProgressTest {
 
     @Test
     void afterAnUncleanElectionRecordsBelowTheHighestOffsetCanWait() {
-        assertThat(isDue(new PartitionLog(PARTITION, topic, 2, 0, 10, 15, 15, OptionalLong.of(3 * GIB), ago(60))))
+        assertThat(isDue(new PartitionLog(
+                        PARTITION, topic, 2, 0, 10, 15, 15, OptionalLong.of(3 * GIB), OptionalLong.of(ago(60)))))
                 .isTrue();
-        assertThat(isDue(new PartitionLog(PARTITION, topic, 2, 0, 10, 15, 15, OptionalLong.of(100), ago(60))))
+        assertThat(isDue(new PartitionLog(
+                        PARTITION, topic, 2, 0, 10, 15, 15, OptionalLong.of(100), OptionalLong.of(ago(60)))))
                 .isFalse();
     }
 
@@ -197,7 +202,7 @@ final class UploadProgressTest {
                 71,
                 71,
                 bytes < 0 ? OptionalLong.empty() : OptionalLong.of(bytes),
-                ago(60));
+                OptionalLong.of(ago(60)));
     }
 
     private Optional<Stall> stall(@Nullable PartitionLog log) {
