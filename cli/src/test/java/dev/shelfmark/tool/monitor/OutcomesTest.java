@@ -361,6 +361,20 @@ final class OutcomesTest extends WatchedTopic {
     }
 
     @Test
+    void aDiskOfUnknownSizeMayHoldWhatRetentionSeemsToHaveLost() {
+        partition.configure("retention.bytes=" + 16 * SEGMENT);
+        partition.hidesSize = true;
+        partition.tier(20);
+        watch(Manager.KAFKA, " --interval 30s");
+        failDeletionsUpTo(500);
+        assertThat(kindsOf(Manager.KAFKA, "check")).doesNotContain("EXPIRED_TOO_EARLY");
+
+        failDeletionsUpTo(700);
+
+        assertThat(kindsOf(Manager.KAFKA, "check")).contains("EXPIRED_TOO_EARLY");
+    }
+
+    @Test
     void deleteRecordsAloneIsNoLoss() {
         partition.configure("retention.bytes=" + 16 * SEGMENT);
         partition.tier(20);

@@ -90,6 +90,9 @@ abstract class WatchedTopic extends TieredCluster {
         /** Whether the leader keeps the segments that it has uploaded. */
         boolean keepsAllOnDisk;
 
+        /** Whether the login lacks Describe on the cluster, which the size on disk needs. */
+        boolean hidesSize;
+
         private long tieredEnd;
         private TopicInfo topic;
 
@@ -219,7 +222,9 @@ abstract class WatchedTopic extends TieredCluster {
                             localStart,
                             stable < 0 ? end : stable,
                             end,
-                            OptionalLong.of(waitingBytes + (tieredEnd - localStart) / 100 * SEGMENT),
+                            hidesSize
+                                    ? OptionalLong.empty()
+                                    : OptionalLong.of(waitingBytes + (tieredEnd - localStart) / 100 * SEGMENT),
                             OptionalLong.of(newestMs)));
         }
     }

@@ -16,6 +16,7 @@ import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
+import dev.shelfmark.tool.support.kafka.OffsetKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -261,7 +263,7 @@ final class CheckCommandTest {
     void aTopicThatIsDeletedDuringTheCheckDoesNotLackALeader() {
         AuditFixture topic = healthy();
         shell.topic(topic.key().topicId(), topic.topic(), -1);
-        shell.brokers.leaderless.add(topic.topic());
+        shell.brokers.unanswered.put(new TopicPartition(topic.topic(), 0), OffsetKind.START);
         check("--bootstrap-server", "here:1").exits(1);
 
         shell.brokers.onLogRanges = shell.brokers.topics::clear;

@@ -6,6 +6,7 @@ import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
@@ -86,6 +87,22 @@ final class UncleanElectionTest extends TieredCluster {
         repair("").exits(0);
 
         assertThat(requests).hasValue(0);
+    }
+
+    @Test
+    void manyPartitionsWithAbandonedSegmentsCostNoMoreRequestsThanOne() {
+        assertThat(kinds()).containsExactly("OUTSIDE_LOG");
+        int forOne = shell.brokers.epochRequests;
+        for (int number = 0; number < 7; number++) {
+            AuditFixture other = AuditFixture.of(shell.store(), TOPIC, number);
+            other.put(upload(other, segment(0, 299)), upload(other, segment(300, 499)));
+            shell.localStart(other.key().topicId(), TOPIC, number, 200);
+            shell.logEnd(TOPIC, number, 250);
+        }
+        shell.brokers.epochRequests = 0;
+
+        assertThat(kinds()).hasSize(8).containsOnly("OUTSIDE_LOG");
+        assertThat(shell.brokers.epochRequests).isEqualTo(forOne);
     }
 
     @Test

@@ -117,6 +117,18 @@ final class LookupWithBrokersTest {
     }
 
     @Test
+    void aLeaderThatHasNotToldItsNewestTimestampMayHaveTheRecord() {
+        TopicIdPartition id = log(orders, 0, 416, 500);
+        shell.brokers.logs.computeIfPresent(
+                id,
+                (same, log) -> new PartitionLog(
+                        log.partition(), log.topic(), 1, 0, 416, 500, 500, log.bytes(), OptionalLong.empty()));
+
+        assertThat(lookUp("--timestamp 1h").exits(1).err())
+                .contains("in orders-0, it is unknown whether the brokers' disks have such a record");
+    }
+
+    @Test
     void recordsBeforeTheLogStartAndThoseOfADeletedTopicAreNotReadable() {
         assertThat(lookUp("--offset 5").exits(1).out()).contains("the topic has been deleted");
 

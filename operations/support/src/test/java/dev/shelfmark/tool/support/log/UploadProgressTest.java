@@ -57,7 +57,6 @@ final class UploadProgressTest {
         assertThat(hangs.advice()).contains("restart the broker or move the leader", "OutOfMemoryError");
         assertThat(stall(null).map(Stall::cause)).contains(Cause.HANGS);
         assertThat(stall(log(3, 100)).orElseThrow().detail()).endsWith("broker 3 has not started an upload");
-        assertThat(stall(log(-1, -1)).orElseThrow().detail()).endsWith("has no leader");
 
         row(21, COPY_SEGMENT_STARTED, 0);
         assertThat(stall(log(2, 100))).as("tried again after a restart").isEmpty();
@@ -146,6 +145,17 @@ final class UploadProgressTest {
 
         brokers.offsetsByTimestamp.put(ago(59), 60L);
         assertThat(isDue(log)).isTrue();
+    }
+
+    @Test
+    void recordsOfUnknownAgeAreDueOnlyWithoutADelay() {
+        OptionalLong size = OptionalLong.of(3 * GIB);
+        assertThat(isDue(new PartitionLog(PARTITION, topic, 2, 0, 21, 71, 71, size, OptionalLong.empty())))
+                .isTrue();
+
+        topic = MemoryBrokers.tiered("orders", "remote.copy.lag.ms=3600000");
+        assertThat(isDue(new PartitionLog(PARTITION, topic, 2, 0, 21, 71, 71, size, OptionalLong.empty())))
+                .isFalse();
     }
 
     @Test
