@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.support.kafka.OffsetKind;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.ReadProbe;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -173,11 +175,14 @@ final class DeletedStartTest extends WatchedTopic {
     void aLeaderThatMissesARequestIsStillReported(int missedRequest, int leader) {
         deleteTwoOfTenSegments();
         PartitionLog log = Objects.requireNonNull(shell.brokers.logs.get(partition.id));
-        PartitionLog silent = new PartitionLog(
-                log.partition(), log.topic(), leader, -1, -1, -1, -1, OptionalLong.empty(), OptionalLong.of(-1));
+        PartitionLog leaderless = new PartitionLog(
+                log.partition(), log.topic(), -1, 0, 0, 0, 0, OptionalLong.empty(), OptionalLong.empty());
         AtomicInteger requests = new AtomicInteger();
-        shell.brokers.onLogs =
-                () -> shell.brokers.logs.put(partition.id, requests.incrementAndGet() == missedRequest ? silent : log);
+        shell.brokers.onLogs = () -> {
+            boolean isMissed = requests.incrementAndGet() == missedRequest;
+            shell.brokers.logs.put(partition.id, isMissed && leader < 0 ? leaderless : log);
+            shell.brokers.unanswered.replaceValues(log.partition(), isMissed ? Set.of(OffsetKind.START) : Set.of());
+        };
 
         assertThat(once(Manager.KAFKA, "check" + JSON).exits(1).values("kind")).containsExactly("NOT_EXAMINED");
     }

@@ -7,7 +7,7 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.support.failure.CommandException;
-import dev.shelfmark.tool.support.kafka.PartitionLog;
+import dev.shelfmark.tool.support.kafka.OffsetKind;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -17,8 +17,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -398,11 +396,7 @@ final class MonitorCommandTest extends WatchedTopic {
     void aTopicThatIsDeletedDuringTheCheckIsNoSilentLeader() {
         Partition gone = new Partition("payments", 0, 4);
         gone.tier(1);
-        PartitionLog log = Objects.requireNonNull(shell.brokers.logs.get(gone.id));
-        shell.brokers.logs.put(
-                gone.id,
-                new PartitionLog(
-                        log.partition(), log.topic(), 4, -1, -1, -1, -1, OptionalLong.empty(), OptionalLong.of(-1)));
+        shell.brokers.unanswered.put(gone.id.topicPartition(), OffsetKind.START);
         shell.brokers.onLogs = () -> shell.brokers.topics.remove(gone.id.topicId());
 
         assertThat(kindsOf(Manager.SHELFMARK, "check --quick")).isEmpty();

@@ -66,7 +66,7 @@ record PartitionFacts(
         TieredOffsets tiered = snapshot.leaderOffsets();
         return new PartitionFacts(
                 snapshot.key().partition(),
-                snapshot.topic().info(),
+                log == null ? snapshot.topic().info() : log.topic(),
                 log,
                 answer == null ? null : answer.unknown().orElse(null),
                 live,

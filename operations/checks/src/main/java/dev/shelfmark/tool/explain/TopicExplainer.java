@@ -8,6 +8,7 @@ import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.check.run.ConsistencyChecker;
 import dev.shelfmark.tool.explain.Statement.Situation;
 import dev.shelfmark.tool.explain.TopicExplanation.Preview;
+import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
@@ -72,11 +73,7 @@ record TopicExplainer(
                 later::addAll);
         notes.removeIf(note -> isRepeatedBy(note, later));
         notes.addAll(explainer.notes(worthStating(later)));
-        List<Statement> statements = new ArrayList<>(explainTopic(
-                sizes,
-                checker.topics()
-                        .topic(topic.keys().get(0).topicId(), Optional::empty)
-                        .info()));
+        List<Statement> statements = new ArrayList<>(explainTopic(sizes, settings(checker)));
         statements.addAll(explainer.ofTopic(later));
         statements.addAll(PartitionNote.merge(notes));
         List<String> omissions =
@@ -142,7 +139,7 @@ record TopicExplainer(
                 .toList();
     }
 
-    private List<Statement> explainTopic(TopicSizes sizes, @Nullable TopicInfo settings) {
+    private List<Statement> explainTopic(TopicSizes sizes, Optional<TopicInfo> settings) {
         List<Statement> statements = new ArrayList<>(catalogue.statements());
         String id = TextualId.of(topic.keys().get(0).topicId());
         statements.add(Statement.of(
@@ -156,17 +153,27 @@ record TopicExplainer(
                     "Without the brokers, the command cannot show whether the topic exists and is tiered,"
                             + " what its retention is, or what is on disk.",
                     "Add --bootstrap-server HOST:PORT, or set kafka.bootstrap.servers in the configuration file."));
-        } else if (isDeleted() || settings == null) {
+        } else if (isDeleted()) {
             statements.add(Statement.of(
                     Situation.DELETED,
                     "DELETED: the topic no longer exists on the brokers, so they will not delete any more"
                             + " of its segments.",
                     "If segments remain, 'shelfmark check' reports them as LEFTOVER_SEGMENT, and says what to do."));
         } else {
-            statements.addAll(TopicSettings.explain(settings));
+            settings.map(TopicSettings::explain).ifPresent(statements::addAll);
             statements.add(sizes.local(catalogue));
         }
         return statements;
+    }
+
+    /** The checker knows the settings even if no leader answers, but not those of Kafka's internal topics. */
+    private Optional<TopicInfo> settings(ConsistencyChecker checker) {
+        return Answer.onlyKnown(topic.logs()).values().stream()
+                .map(PartitionLog::topic)
+                .findAny()
+                .or(() -> Optional.ofNullable(checker.topics()
+                        .topic(topic.keys().get(0).topicId(), Optional::empty)
+                        .info()));
     }
 
     private Preview preview(RetentionForecast cycle, List<Statement> statements) {

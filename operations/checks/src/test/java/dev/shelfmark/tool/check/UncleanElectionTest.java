@@ -117,6 +117,17 @@ final class UncleanElectionTest extends TieredCluster {
     }
 
     @Test
+    void noRowIsRetiredIfTheLeaderDoesNotSayWhereTheEpochHasEnded() {
+        shell.brokers.onEpochEnds = () -> {
+            throw CommandException.kafka("no answer from the leader", null);
+        };
+
+        repair(" --yes --retire orders").exits(1);
+
+        assertThat(state(cut)).isEqualTo(SegmentState.COPY_SEGMENT_FINISHED);
+    }
+
+    @Test
     void explainNamesTheElectionAndLeavesTheSegmentOutOfTheSize() {
         tierTheNewRecords();
         TopicIdPartition id =

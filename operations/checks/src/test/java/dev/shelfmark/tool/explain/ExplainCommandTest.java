@@ -65,6 +65,15 @@ final class ExplainCommandTest {
     }
 
     @Test
+    void aTopicThatTheBrokersDoNotListIsNotTakenForDeleted() {
+        partition(0, 20);
+        // Like an internal topic, which a lookup by name still finds.
+        shell.brokers.unlisted.add("orders");
+
+        assertThat(explain("")).contains("on the leaders' disks");
+    }
+
+    @Test
     void segmentsThatWereClosedByTimeAreNotTakenForTheActiveOne() {
         setting = "segment.ms=60000";
         TreeSet<Long> recent = new TreeSet<>(Set.of(NOW - 240_000, NOW - 120_000, NOW));

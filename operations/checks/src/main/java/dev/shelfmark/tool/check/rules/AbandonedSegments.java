@@ -10,6 +10,7 @@ import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.Leaders;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
+import dev.shelfmark.tool.support.kafka.TolerantLeaders;
 import dev.shelfmark.tool.support.log.LeaderLog;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -34,15 +35,16 @@ public final class AbandonedSegments {
     private final Supplier<Map<TopicPartition, Answer<LeaderLog>>> logs;
 
     /**
-     * Creates the check for one run. At the first suspect segment it asks about all partitions together, because an unclean
-     * election seldom comes alone.
+     * Creates the check for one run. A command that only reads asks about all partitions at the first suspect segment,
+     * because an unclean election seldom comes alone. One that retires rows needs a fresh answer for each partition.
      *
      * @param began a time before the leaders reported their tiered offsets
      */
     public AbandonedSegments(Leaders leaders, Set<TopicPartition> partitions, Instant began) {
         this.leaders = leaders;
         this.began = began;
-        this.logs = Suppliers.memoize(() -> LeaderLog.ask(leaders, partitions));
+        this.logs = Suppliers.memoize(
+                () -> leaders instanceof TolerantLeaders ? LeaderLog.ask(leaders, partitions) : Map.of());
     }
 
     /** Returns the offset after the last record of each leader epoch that has ended earlier than its segments. */

@@ -293,6 +293,12 @@ public final class CheckRun {
             findings.replaceAll(
                     finding -> finding.action() instanceof Finding.MoveConsumers ? finding.withAction(null) : finding);
         }
+        if (abandoned == null) {
+            // A segment that reaches beyond the end of the log may still be needed up to where its epoch was cut.
+            findings.replaceAll(finding -> finding.cause() == FindingCause.ROW_OUTSIDE_LOG && !snapshot.isPaused()
+                    ? finding.withAction(null)
+                    : finding);
+        }
         findings.addAll(RowRules.evaluate(snapshot));
         List<Quarantine> quarantines = topics.quarantineStatus()
                 .quarantinesAt(snapshot.key(), snapshot.rows().summary().version());

@@ -190,7 +190,12 @@ public class KafkaLeaders implements Leaders {
             IsolationLevel isolation,
             Map<TopicPartition, Unknown> unknown) {
         var answers = ask(partitions, false, question(kind, isolation));
-        answers.forEach((partition, answer) -> answer.unknown().ifPresent(why -> unknown.put(partition, why)));
+        answers.forEach((partition, answer) -> answer.unknown().ifPresent(why -> {
+            unknown.put(partition, why);
+            if (why.cause() == Cause.FAILED || why.cause() == Cause.TOO_OLD) {
+                warnOnce("list offsets", answer);
+            }
+        }));
         return partition -> Objects.requireNonNull(answers.get(partition))
                 .known()
                 .orElseThrow()

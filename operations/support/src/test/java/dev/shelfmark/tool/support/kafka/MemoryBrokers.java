@@ -85,6 +85,8 @@ public final class MemoryBrokers implements Brokers {
     public final Map<TopicPartition, NavigableSet<Long>> timestamps = new HashMap<>();
     /** Names of topics that this login may not see. */
     public final Set<String> hidden = new HashSet<>();
+    /** Names of topics that are left out of the list of all topics. */
+    public final Set<String> unlisted = new HashSet<>();
     /** Names of topics whose partitions have no leader. */
     public final Set<String> leaderless = new HashSet<>();
 
@@ -302,7 +304,7 @@ public final class MemoryBrokers implements Brokers {
     @Override
     public Map<Uuid, TopicInfo> topics() {
         Map<Uuid, TopicInfo> seen = new HashMap<>(topics);
-        seen.values().removeIf(topic -> hidden.contains(topic.name()));
+        seen.values().removeIf(topic -> hidden.contains(topic.name()) || unlisted.contains(topic.name()));
         return seen;
     }
 
