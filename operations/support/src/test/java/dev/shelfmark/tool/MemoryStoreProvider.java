@@ -1,10 +1,16 @@
 package dev.shelfmark.tool;
 
 import dev.shelfmark.store.CatalogueStore;
+import dev.shelfmark.store.PartitionSummary;
+import dev.shelfmark.store.Retention;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
+import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.StoreProvider;
 import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.admin.Excerpt;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.admin.StoreAdministration.SchemaStatus;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
@@ -28,7 +34,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -122,7 +127,7 @@ public final class MemoryStoreProvider implements StoreProvider {
         CatalogueStore store = new InMemoryCatalogueStore(database, context.retention(), context.listener());
         StoreAdministration administration =
                 new Administration((Password) context.config().get("memory.password"));
-        CatalogueListing listing = ending(store.listing());
+        CatalogueListing listing = ending(store.listing(), context.listener());
         return (CatalogueStore) Proxy.newProxyInstance(
                 CatalogueStore.class.getClassLoader(),
                 new Class<?>[] {CatalogueStore.class},
@@ -174,7 +179,7 @@ public final class MemoryStoreProvider implements StoreProvider {
         }
     }
 
-    private CatalogueListing ending(CatalogueListing whole) {
+    private CatalogueListing ending(CatalogueListing whole, StoreListener listener) {
         AtomicInteger left = new AtomicInteger(pages);
         return (CatalogueListing) Proxy.newProxyInstance(
                 CatalogueListing.class.getClassLoader(),
@@ -184,13 +189,26 @@ public final class MemoryStoreProvider implements StoreProvider {
                     if (method.getReturnType() == CatalogueListing.Page.class && left.decrementAndGet() < 0) {
                         throw new StoreException.Unavailable("the database went away", null);
                     }
+                    if (method.getName().equals("excerpts")) {
+                        return List.of(excerpt((Excerpt.Request) ((List<?>) arguments[0]).get(0), listener));
+                    }
                     // A default method, such as that of prefetches, must read its pages through the proxy too.
-                    // The exceptions are those that the store overrides.
-                    return method.isDefault()
-                                    && !Set.of("excerpts", "historyPosition").contains(method.getName())
+                    // The exception is one that the store overrides.
+                    return method.isDefault() && !method.getName().equals("historyPosition")
                             ? InvocationHandler.invokeDefault(proxy, method, arguments)
                             : invoke(whole, method, arguments);
                 });
+    }
+
+    /** The store in memory declines excerpts, but the commands must be tested with them, as real stores give them. */
+    private Optional<Excerpt> excerpt(Excerpt.Request request, StoreListener listener) {
+        List<SegmentRecord> all = new ArrayList<>();
+        // A real store does not read what it omits, so the listener must not hear of this read.
+        PartitionSummary summary = new InMemoryCatalogueStore(database, Retention.NONE, StoreListener.NONE)
+                .read(request.key(), new Selection.ChangedSince(-1), all::add);
+        Excerpt excerpt = Excerpts.of(request, summary, all);
+        listener.requested("list.segments", excerpt.segments().size(), 0);
+        return Optional.of(excerpt).filter(found -> found.segments().size() <= CatalogueListing.MAX_PAGE);
     }
 
     private final class Administration extends InMemoryAdministration {

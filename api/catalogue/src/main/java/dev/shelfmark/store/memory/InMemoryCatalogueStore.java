@@ -13,7 +13,6 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.StoreListener;
 import dev.shelfmark.store.ZeroPadded;
 import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.admin.Excerpt;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.RecordedChange;
 import dev.shelfmark.store.admin.StoreAdministration;
@@ -298,19 +297,6 @@ public final class InMemoryCatalogueStore implements CatalogueStore, CatalogueLi
                 .filter(segment -> segment.state().live() == (kept == Kept.LIVE))
                 .forEach(segment -> all.put(sortable(segment.startOffset()) + segment.segmentId(), segment));
         return all;
-    }
-
-    @Override
-    public List<Optional<Excerpt>> excerpts(List<Excerpt.Request> requests) {
-        Excerpt.Request first = requests.get(0);
-        InMemoryCluster cluster = database.of(first.key().clusterId());
-        Excerpt excerpt;
-        synchronized (cluster) {
-            Partition partition = cluster.partition(first.key());
-            excerpt = Excerpts.of(first, partition.summary, partition.segments.values());
-        }
-        request("list.segments", excerpt.segments().size());
-        return List.of(Optional.of(excerpt).filter(found -> found.segments().size() <= MAX_PAGE));
     }
 
     @Override

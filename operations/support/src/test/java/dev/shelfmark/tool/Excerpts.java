@@ -1,4 +1,4 @@
-package dev.shelfmark.store.memory;
+package dev.shelfmark.tool;
 
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
