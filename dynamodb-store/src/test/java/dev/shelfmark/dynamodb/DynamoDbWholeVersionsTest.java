@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -242,7 +243,7 @@ final class DynamoDbWholeVersionsTest {
 
         assertThatThrownBy(() -> withoutCheckpoint.list(key, segment -> segment))
                 .hasMessageContaining("no partition summary");
-        assertThatThrownBy(() -> withoutCheckpoint.lookup(key, 4, 5, segment -> segment))
+        assertThatThrownBy(() -> withoutCheckpoint.lookupOr(key, 4, 5, Optional::empty))
                 .hasMessageContaining("no partition summary");
     }
 

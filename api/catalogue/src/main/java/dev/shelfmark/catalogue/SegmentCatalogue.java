@@ -127,14 +127,10 @@ public final class SegmentCatalogue {
         return writer;
     }
 
-    /** Finds the finished segment that holds an offset in an epoch. See {@link PartitionIndex#lookup}. */
-    public <T> Optional<T> lookup(PartitionKey key, int epoch, long offset, Function<SegmentRecord, T> mapper) {
-        return lookupOr(key, epoch, offset, Optional::empty).map(mapper);
-    }
-
     /**
-     * Like {@link #lookup}, but leaves the answer to {@code inGap} if no segment holds the offset although later
-     * offsets have been tiered. A lookup past the last segment therefore costs nothing extra.
+     * Finds the finished segment that holds an offset in an epoch, as {@link PartitionIndex#lookup} does. Leaves the
+     * answer to {@code inGap} if no segment holds the offset although later offsets have been tiered. A lookup past the
+     * last segment therefore costs nothing extra.
      */
     public Optional<SegmentRecord> lookupOr(
             PartitionKey key, int epoch, long offset, Supplier<Optional<SegmentRecord>> inGap) {

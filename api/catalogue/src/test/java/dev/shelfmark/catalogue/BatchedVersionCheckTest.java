@@ -15,6 +15,7 @@ import dev.shelfmark.store.memory.InMemoryCatalogueStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -135,7 +136,8 @@ class BatchedVersionCheckTest {
         store.asked.clear();
 
         assertThat(PARTITIONS.stream()
-                        .filter(key -> broker.lookup(key, 0, 1, SegmentRecord::segmentId)
+                        .filter(key -> broker.lookupOr(key, 0, 1, Optional::empty)
+                                .map(SegmentRecord::segmentId)
                                 .isPresent()))
                 .containsExactly(PARTITIONS.get(3));
         assertThat(store.asked).containsExactly("versions of 5", "ChangedSince", "All");

@@ -17,6 +17,7 @@ import dev.shelfmark.store.StoreException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
@@ -105,7 +106,8 @@ class BoundedWaitTest {
         broker.list(PARTITION, SegmentRecord::segmentId);
         hang();
 
-        assertThat(broker.lookup(PARTITION, 0, 5, SegmentRecord::segmentId)).contains(id(1));
+        assertThat(broker.lookupOr(PARTITION, 0, 5, Optional::empty).map(SegmentRecord::segmentId))
+                .contains(id(1));
     }
 
     /** Otherwise a large partition could never be loaded. */
@@ -125,7 +127,8 @@ class BoundedWaitTest {
     @Test
     void anUnledPartitionTimesOutOnceAndThenFailsFast() {
         hang();
-        assertThatThrownBy(() -> broker.lookup(PARTITION, 0, 5, SegmentRecord::segmentId))
+        assertThatThrownBy(
+                        () -> broker.lookupOr(PARTITION, 0, 5, Optional::empty).map(SegmentRecord::segmentId))
                 .isInstanceOf(StoreException.Unavailable.class)
                 .hasMessageContaining("has not answered for 100 ms");
         store.asked.clear();
@@ -193,7 +196,8 @@ class BoundedWaitTest {
         now.addAndGet(TimeUnit.MINUTES.toNanos(1));
 
         for (int i = 0; i < 3; i++) {
-            assertThat(leader.lookup(PARTITION, 0, 5, SegmentRecord::segmentId)).contains(id(1));
+            assertThat(leader.lookupOr(PARTITION, 0, 5, Optional::empty).map(SegmentRecord::segmentId))
+                    .contains(id(1));
         }
 
         assertThat(queued).hasSize(1);

@@ -15,6 +15,7 @@ import dev.shelfmark.store.StoreException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -127,8 +128,9 @@ final class EveryAnswerTest {
 
     private Object ask(SegmentCatalogue catalogue) {
         return switch (question) {
-            case LOOKUP -> catalogue.lookup(PARTITION, 0, 5, SegmentRecord::segmentId);
-            case LOOKUP_BEYOND_THE_END -> catalogue.lookup(PARTITION, 0, 15, SegmentRecord::segmentId);
+            case LOOKUP -> catalogue.lookupOr(PARTITION, 0, 5, Optional::empty).map(SegmentRecord::segmentId);
+            case LOOKUP_BEYOND_THE_END ->
+                catalogue.lookupOr(PARTITION, 0, 15, Optional::empty).map(SegmentRecord::segmentId);
             case NEXT_TRANSACTION_INDEX -> catalogue.nextWithTxnIndex(PARTITION, 0, 15, SegmentRecord::segmentId);
             case LIST -> Utils.toList(catalogue.list(PARTITION, SegmentRecord::segmentId));
             case LIST_OF_EPOCH -> Utils.toList(catalogue.list(PARTITION, 0, SegmentRecord::segmentId));

@@ -146,7 +146,9 @@ final class LongLogTest {
     private void assertLookups(Supplier<SegmentCatalogue> reader, SegmentRecord segment) {
         int own = segment.leaderEpochs().epoch(0);
         long offset = random.nextBoolean() ? segment.startOffset() : segment.endOffset();
-        assertThat(reader.get().lookup(PARTITION, own, offset, SegmentRecord::segmentId))
+        assertThat(reader.get()
+                        .lookupOr(PARTITION, own, offset, Optional::empty)
+                        .map(SegmentRecord::segmentId))
                 .isEqualTo(Optional.of(segment).filter(SegmentRecord::finished).map(SegmentRecord::segmentId));
         for (int asked : highest.keySet()) {
             assertThat(reader.get().nextWithTxnIndex(PARTITION, asked, offset, SegmentRecord::segmentId))

@@ -86,7 +86,7 @@ class SegmentCatalogueTest {
     }
 
     private static Optional<UUID> lookup(SegmentCatalogue catalogue, int epoch, long offset) {
-        return catalogue.lookup(PARTITION, epoch, offset, SegmentRecord::segmentId);
+        return catalogue.lookupOr(PARTITION, epoch, offset, Optional::empty).map(SegmentRecord::segmentId);
     }
 
     private static List<UUID> list(SegmentCatalogue catalogue) {
@@ -197,7 +197,8 @@ class SegmentCatalogueTest {
             PartitionKey other = new PartitionKey("cluster-a", new UUID(1, 2), 4);
             hurried.onBecomeLeader(Set.of(PARTITION, other));
             for (int i = 0; i < 2; i++) {
-                assertThat(requestsDuring(() -> assertThat(hurried.lookup(PARTITION, 0, 5, SegmentRecord::segmentId))
+                assertThat(requestsDuring(() -> assertThat(hurried.lookupOr(PARTITION, 0, 5, Optional::empty)
+                                        .map(SegmentRecord::segmentId))
                                 .contains(id(1))))
                         .containsExactly("Holding");
             }
@@ -377,7 +378,7 @@ class SegmentCatalogueTest {
             assertThat(list(fresh)).containsExactly(id(1), id(2));
             write(otherBroker, add(3, 20, 29));
 
-            fresh.lookup(damaged, 0, 5, SegmentRecord::segmentId);
+            fresh.lookupOr(damaged, 0, 5, Optional::empty);
 
             assertThat(list(fresh)).containsExactly(id(1), id(2), id(3));
         }
@@ -887,7 +888,8 @@ class SegmentCatalogueTest {
                             .hasOnlyElementsOfType(WriteOutcome.Done.class);
 
                     assertThat(store.fates).isEmpty();
-                    assertThat(broker.lookup(key, 0, 5, SegmentRecord::version)).contains(2L);
+                    assertThat(broker.lookupOr(key, 0, 5, Optional::empty).map(SegmentRecord::version))
+                            .contains(2L);
                     assertThat(store.reference
                                     .read(key, new Selection.SummaryOnly(), segment -> {})
                                     .withStamp(0))
@@ -909,7 +911,8 @@ class SegmentCatalogueTest {
 
             assertThat(store.fates).isEmpty();
             assertThat(list(broker)).containsExactly(id(1));
-            assertThat(broker.lookup(PARTITION, 0, 5, SegmentRecord::version)).contains(2L);
+            assertThat(broker.lookupOr(PARTITION, 0, 5, Optional::empty).map(SegmentRecord::version))
+                    .contains(2L);
         }
 
         @Test

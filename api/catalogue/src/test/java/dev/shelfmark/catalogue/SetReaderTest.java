@@ -92,7 +92,9 @@ class SetReaderTest {
     private boolean isFoundByConsumer(PartitionKey key) {
         caller.set(CONSUMER);
         try {
-            return broker.lookup(key, 0, 0, SegmentRecord::segmentId).isPresent();
+            return broker.lookupOr(key, 0, 0, Optional::empty)
+                    .map(SegmentRecord::segmentId)
+                    .isPresent();
         } finally {
             caller.remove();
         }

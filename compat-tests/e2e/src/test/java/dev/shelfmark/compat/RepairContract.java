@@ -363,7 +363,8 @@ abstract class RepairContract extends StoreContract {
         assertThat(commits).hasValue(0);
         assertThat(refusal).contains("add --retire", "No row was changed");
         repair(0, " --rewrite --trust-bucket");
-        assertThat(catalogue().lookup(key, 2, 100, SegmentRecord::segmentId)).contains(ofCopy.segmentId());
+        assertThat(catalogue().lookupOr(key, 2, 100, Optional::empty).map(SegmentRecord::segmentId))
+                .contains(ofCopy.segmentId());
     }
 
     /** For stores whose harness can damage a summary. The first partition has no objects. */
@@ -386,7 +387,8 @@ abstract class RepairContract extends StoreContract {
 
         row(segment(300));
         assertThat(listed()).containsExactly(0L, 100L, 200L, 300L);
-        assertThat(catalogue().lookup(key, 2, 99, SegmentRecord::sizeInBytes)).contains(1000);
+        assertThat(catalogue().lookupOr(key, 2, 99, Optional::empty).map(SegmentRecord::sizeInBytes))
+                .contains(1000);
         assertThat(store().listing().partitions(key.clusterId()))
                 .hasSize(2)
                 .allMatch(partition -> partition.topicName().equals(TOPIC));
