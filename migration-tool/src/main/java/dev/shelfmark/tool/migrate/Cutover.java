@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.migrate;
 
+import com.google.common.collect.Maps;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.ImportPosition;
@@ -14,13 +15,13 @@ import dev.shelfmark.tool.migrate.preflight.KafkaRules;
 import dev.shelfmark.tool.migrate.preflight.MissingOffsets;
 import dev.shelfmark.tool.migrate.preflight.UntieredTopics;
 import dev.shelfmark.tool.migrate.run.Migration;
+import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.tool.migrate.switchover.Switchover;
 import dev.shelfmark.tool.support.cluster.CutoverMarker;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.MetadataRecord;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -77,7 +78,7 @@ final class Cutover implements Switchover.Work {
             return positionsToSkip.contains(unreadable.partition() + ":" + unreadable.offset());
         }
         if (run.state.record().state() != ClusterState.DRAINING_TO_READY) {
-            throw CommandException.refused(run.topic.outdated(run.recovery()).text());
+            run.topic.outdated(run.recovery()).stopIfError();
         }
         isMarked = true;
         return true;
@@ -137,9 +138,7 @@ final class Cutover implements Switchover.Work {
         if (reversible()) {
             // Someone may have removed the plugin from Strimzi's resource since this run began. Once the marker is
             // written, it is too late to give up.
-            run.readKafkaResource().flatMap(KafkaRules::unfinishedRoll).ifPresent(obstacle -> {
-                throw CommandException.refused(obstacle.text());
-            });
+            run.readKafkaResource().flatMap(KafkaRules::unfinishedRoll).ifPresent(Obstacle::stopIfError);
         }
         boolean before = isMarked;
         isMarked = true;
@@ -172,10 +171,8 @@ final class Cutover implements Switchover.Work {
      */
     private void requireDurable(MetadataTopic imported) {
         run.state.move(ClusterState.DRAINING_TO_READY, "shelfmark migrate: the topic is marked and imported");
-        Map<Integer, Long> reached = new HashMap<>();
-        run.administration
-                .importPositions(run.clusterId)
-                .forEach((partition, position) -> reached.put(partition, position.nextOffset()));
+        Map<Integer, Long> reached =
+                Maps.transformValues(run.administration.importPositions(run.clusterId), ImportPosition::nextOffset);
         if (imported.from(reached).records() > 0) {
             throw CommandException.refused("the database has lost part of the import, for example in a failover");
         }
@@ -194,12 +191,8 @@ final class Cutover implements Switchover.Work {
     }
 
     private void requireNoMissingOffsets() {
-        MissingOffsets.beforeMigration(run, this::importNewRecords, bucket).ifPresent(missing -> {
-            if (missing.blocks()) {
-                throw CommandException.refused(missing.text());
-            }
-            run.progress.warning(missing.text());
-        });
+        MissingOffsets.beforeMigration(run, this::importNewRecords, bucket)
+                .ifPresent(missing -> missing.stopOrWarn(run.progress));
     }
 
     private MetadataTopic importNewRecords() {

@@ -178,7 +178,8 @@ public final class MigrateCommand extends ToolCommand {
             HiddenTopics.search(run).ifPresent(found::add);
         }
         if (mayRead && !importOnly) {
-            new ReplicaGuard(run).asWarning().ifPresent(found::add);
+            // This is only a warning, because a migration waits for the cure.
+            new ReplicaGuard(run).objection().map(Obstacle::asWarning).ifPresent(found::add);
         }
         boolean storeAnswers = found.stream().noneMatch(obstacle -> obstacle.kind() == Obstacle.Kind.STORE_UNUSABLE);
         if (storeAnswers) {
@@ -222,12 +223,7 @@ public final class MigrateCommand extends ToolCommand {
             throw CommandException.refused("do not restart any broker with " + Obstacles.some(unusable)
                     + ". Correct the errors above, and run the command again");
         }
-        leftoverSettings(run, files).ifPresent(leftover -> {
-            if (leftover.blocks()) {
-                throw leftover.toFailure(leftover.text());
-            }
-            progress().warning(leftover.text());
-        });
+        leftoverSettings(run, files).ifPresent(leftover -> leftover.stopOrWarn(progress()));
     }
 
     /**

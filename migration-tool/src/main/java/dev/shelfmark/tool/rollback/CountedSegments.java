@@ -3,7 +3,6 @@ package dev.shelfmark.tool.rollback;
 import dev.shelfmark.catalogue.index.PartitionIndex;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.CatalogueStore;
-import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.admin.ListedPartition;
@@ -12,10 +11,8 @@ import dev.shelfmark.tool.migrate.run.Migration;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicIdPartition;
@@ -53,12 +50,8 @@ record CountedSegments(Migration run, CatalogueStore store, boolean countsDeleti
     }
 
     void readEach(List<TopicIdPartition> partitions, BiConsumer<TopicIdPartition, List<SegmentRecord>> each) {
-        Map<PartitionKey, TopicIdPartition> byKey = new LinkedHashMap<>();
-        partitions.forEach(partition -> byKey.put(run.key(partition), partition));
         new PartitionSets(store, run.cancellation::check)
-                .readEach(
-                        List.copyOf(byKey.keySet()),
-                        (key, index) -> each.accept(Objects.requireNonNull(byKey.get(key)), in(index)));
+                .readEach(run.clusterId, partitions, (partition, index) -> each.accept(partition, in(index)));
     }
 
     List<SegmentRecord> in(PartitionIndex index) {

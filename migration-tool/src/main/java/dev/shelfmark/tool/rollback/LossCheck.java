@@ -9,7 +9,6 @@ import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.tool.migrate.shared.Obstacles;
 import dev.shelfmark.tool.storage.bucket.BucketOptions;
 import dev.shelfmark.tool.support.cli.TopicCopy;
-import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.groups.SkipOption;
 import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
@@ -157,16 +156,8 @@ final class LossCheck {
             return;
         }
         run.progress.note("in an emergency, " + OPTION + " continues in spite of what follows");
-        List<String> steps = losses.stream()
-                .flatMap(loss -> loss.steps().stream())
-                .distinct()
-                .toList();
-        if (losses.size() == 1) {
-            throw CommandException.refused(losses.get(0).problem()).withSteps(steps);
-        }
-        losses.forEach(loss -> run.progress.line("error: " + loss.problem()));
-        throw CommandException.refused("Kafka's own manager would lose records, as the errors above explain")
-                .withSteps(steps);
+        Obstacles.stopWithSteps(
+                losses, "Kafka's own manager would lose records, as the errors above explain", run.progress);
     }
 
     /** Decides which of the lookups that fail in Kafka's cache a consumer can make. Nobody asks for expired or abandoned records. */

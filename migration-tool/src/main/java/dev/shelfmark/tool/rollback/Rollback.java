@@ -9,6 +9,7 @@ import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.admin.BulkLoader.ImportPosition;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.migrate.comparison.PartitionSets;
 import dev.shelfmark.tool.migrate.comparison.Verification;
 import dev.shelfmark.tool.migrate.importer.EventDecoder;
 import dev.shelfmark.tool.migrate.importer.TopicImport;
@@ -167,10 +168,11 @@ public final class Rollback implements Switchover.Work {
         uncompared.clear();
         overlaps = new OverlapSearch();
         CountedSegments counted = new CountedSegments(run, run.store);
+        PartitionSets sets = new PartitionSets(run.store, run.cancellation::check);
         permitted = Deadline.in(Duration.ZERO);
         run.kafka.write(writer -> verification.replay(topic, (caches, target) -> {
             List<TopicIdPartition> changed =
-                    verification.readEach(partitions.getOrDefault(target, List.of()), (partition, catalogue) -> {
+                    sets.readEach(run.clusterId, partitions.getOrDefault(target, List.of()), (partition, catalogue) -> {
                         boolean exists = topics.containsKey(partition.topicId());
                         if (LossCheck.isTiered(partition, topics)) {
                             overlaps.add(partition, counted.in(catalogue));

@@ -146,9 +146,8 @@ public final class RollbackCommand extends ToolCommand {
             forecast.losses().forEach(loss -> found.add(losses.asObstacle(loss)));
             losses.gaps().obstacle().ifPresent(found::add);
             new ReplicaGuard(run)
-                    .asWarning()
-                    .ifPresent(late -> found.add(Obstacle.error(
-                            late.kind(), "the plugin would have to stay, because " + late.problem(), late.steps())));
+                    .objection()
+                    .ifPresent(late -> found.add(late.asReasonFor("the plugin would have to stay")));
         }
         return found;
     }

@@ -198,13 +198,9 @@ final class PartitionComparison {
 
     private void recordDifference(String question, @Nullable Object theirs, @Nullable Object ours) {
         if (difference == null) {
-            difference = describe(question, theirs, ours);
+            difference = partition.topicPartition() + ", " + question + ": Kafka says "
+                    + Objects.toString(theirs, "none") + ", the catalogue " + Objects.toString(ours, "none");
         }
-    }
-
-    private String describe(String question, @Nullable Object theirs, @Nullable Object ours) {
-        return partition.topicPartition() + ", " + question + ": Kafka says " + Objects.toString(theirs, "none")
-                + ", the catalogue " + Objects.toString(ours, "none");
     }
 
     private RemoteLogSegmentMetadata mapped(SegmentRecord segment) {

@@ -1,8 +1,12 @@
 package dev.shelfmark.tool.migrate.comparison;
 
+import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Multimaps;
 import dev.shelfmark.catalogue.index.IndexEditor;
 import dev.shelfmark.catalogue.index.PartitionIndex;
+import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
@@ -16,6 +20,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.apache.kafka.common.TopicIdPartition;
 
 /**
  * Reads many partitions from the catalogue in batches, called <em>sets</em>, using the same requests as a broker, so
@@ -30,22 +36,30 @@ public record PartitionSets(CatalogueStore store, Runnable beforeEachRequest) {
     private static final int MAX_SEGMENTS = 10_000;
 
     /**
-     * Passes a consistent snapshot of each partition to the consumer, in the order of the keys.
+     * Passes a consistent snapshot of each partition to the consumer, in order.
      *
      * @return the partitions that changed while they were being read or processed
      */
-    public Set<PartitionKey> readEach(List<PartitionKey> keys, BiConsumer<PartitionKey, PartitionIndex> each) {
+    public List<TopicIdPartition> readEach(
+            String clusterId, List<TopicIdPartition> wanted, BiConsumer<TopicIdPartition, PartitionIndex> each) {
+        Function<TopicIdPartition, PartitionKey> keyOf = partition -> KafkaMapping.key(clusterId, partition);
+        // The events may refer to one partition under two different topic names.
+        ListMultimap<PartitionKey, TopicIdPartition> byKey = Multimaps.index(wanted, keyOf::apply);
+        BiConsumer<PartitionKey, PartitionIndex> underEachName =
+                (key, index) -> byKey.get(key).forEach(partition -> each.accept(partition, index));
         Set<PartitionKey> changed = new HashSet<>();
-        for (List<PartitionKey> batch : Lists.partition(keys, CatalogueStore.MAX_SET_SIZE)) {
+        for (List<PartitionKey> batch : Lists.partition(List.copyOf(byKey.keySet()), CatalogueStore.MAX_SET_SIZE)) {
             Map<PartitionKey, PartitionSummary> before = summaries(batch);
-            setsBySize(before).forEach(set -> readSegments(set, each));
+            setsBySize(before).forEach(set -> readSegments(set, underEachName));
             summaries(batch).forEach((key, after) -> {
                 if (after.version() != Objects.requireNonNull(before.get(key)).version()) {
                     changed.add(key);
                 }
             });
         }
-        return changed;
+        return wanted.stream()
+                .filter(partition -> changed.contains(keyOf.apply(partition)))
+                .toList();
     }
 
     /** Returns the summary of each partition, in the order of the keys. */
@@ -54,7 +68,7 @@ public record PartitionSets(CatalogueStore store, Runnable beforeEachRequest) {
         for (List<PartitionKey> set : Lists.partition(keys, CatalogueStore.MAX_SET_SIZE)) {
             beforeEachRequest.run();
             Map<PartitionKey, PartitionSummary> found =
-                    store.readSet(select(set, new Selection.SummaryOnly()), (key, segment) -> {});
+                    store.readSet(Maps.toMap(set, key -> new Selection.SummaryOnly()), (key, segment) -> {});
             for (PartitionKey key : set) {
                 PartitionSummary summary = found.get(key);
                 summaries.put(
@@ -88,7 +102,7 @@ public record PartitionSets(CatalogueStore store, Runnable beforeEachRequest) {
         beforeEachRequest.run();
         Map<PartitionKey, IndexEditor> segments = new HashMap<>();
         Map<PartitionKey, PartitionSummary> summaries = store.readSet(
-                select(set, new Selection.All()),
+                Maps.toMap(set, key -> new Selection.All()),
                 (key, segment) -> segments.computeIfAbsent(key, unused -> new IndexEditor())
                         .put(segment));
         for (PartitionKey key : set) {
@@ -106,11 +120,5 @@ public record PartitionSets(CatalogueStore store, Runnable beforeEachRequest) {
         IndexEditor segments = new IndexEditor();
         PartitionSummary summary = store.read(key, new Selection.All(), segments::put);
         return segments.index(summary);
-    }
-
-    private static Map<PartitionKey, Selection.InSet> select(List<PartitionKey> keys, Selection.InSet selection) {
-        Map<PartitionKey, Selection.InSet> selections = new LinkedHashMap<>();
-        keys.forEach(key -> selections.put(key, selection));
-        return selections;
     }
 }

@@ -22,10 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.ObjIntConsumer;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.server.log.remote.metadata.storage.KafkaCache;
@@ -87,7 +85,7 @@ public final class Verification {
                     misplaced.add(run.key(partition));
                 }
             }
-            List<TopicIdPartition> changed = readEach(readByKafka, (partition, catalogue) -> {
+            List<TopicIdPartition> changed = sets.readEach(run.clusterId, readByKafka, (partition, catalogue) -> {
                 KafkaCache cache = Objects.requireNonNull(caches.get(partition));
                 // No broker asks for the offsets of a deleted topic, and a repair may have removed its summaries.
                 compare(cache, partition, catalogue, topics.contains(partition.topicId()));
@@ -166,25 +164,6 @@ public final class Verification {
             run.cancellation.check();
         });
         return caches;
-    }
-
-    /**
-     * Reads the partitions from the catalogue, and passes them to the consumer in order.
-     *
-     * @return the partitions that changed meanwhile
-     */
-    public List<TopicIdPartition> readEach(
-            List<TopicIdPartition> wanted, BiConsumer<TopicIdPartition, PartitionIndex> each) {
-        // The events may refer to one partition under two different topic names.
-        Map<PartitionKey, List<TopicIdPartition>> byKey =
-                wanted.stream().collect(Collectors.groupingBy(run::key, LinkedHashMap::new, Collectors.toList()));
-        Set<PartitionKey> changed = sets.readEach(
-                List.copyOf(byKey.keySet()),
-                (key, catalogue) ->
-                        Objects.requireNonNull(byKey.get(key)).forEach(partition -> each.accept(partition, catalogue)));
-        return wanted.stream()
-                .filter(partition -> changed.contains(run.key(partition)))
-                .toList();
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.migrate.importer;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.retry.Backoff;
@@ -24,7 +25,6 @@ import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import dev.shelfmark.tool.support.kafka.MetadataTopic.Offsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -112,9 +112,7 @@ public final class TopicImport {
      * later shows up as missing offsets.
      */
     private MetadataTopic rest() {
-        Map<Integer, Long> imported = new HashMap<>();
-        loader.positions().forEach((partition, position) -> imported.put(partition, position.nextOffset()));
-        return topic.from(imported);
+        return topic.from(Maps.transformValues(loader.positions(), ImportPosition::nextOffset));
     }
 
     /** Imports the records as {@link #run} does, and shows a progress bar. */

@@ -8,7 +8,6 @@ import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * The operations on Kafka's metadata topic that {@code migrate} and {@code rollback} need. Nothing is cached, so each
@@ -21,15 +20,15 @@ public record TopicAccess(Brokers kafka, StateChanges state, Cancellation cancel
         MetadataTopic topic = kafka.metadataTopic()
                 .orElseThrow(() -> CommandException.refused(
                         "the cluster has no topic " + MetadataTopic.NAME + " any more; run the same command again"));
-        refuse(TopicRules.compaction(topic.settings()));
+        TopicRules.compaction(topic.settings()).ifPresent(Obstacle::stopIfError);
         return topic;
     }
 
     /** Fails unless the metadata topic accepts and keeps all records. Its settings may change while brokers are restarted. */
     public void requireUsable() {
         TopicInfo settings = describe().settings();
-        refuse(TopicRules.retention(settings));
-        refuse(TopicRules.messageSize(settings));
+        TopicRules.retention(settings).ifPresent(Obstacle::stopIfError);
+        TopicRules.messageSize(settings).ifPresent(Obstacle::stopIfError);
     }
 
     /** Fails if the client's settings keep a consumer from being created. */
@@ -40,12 +39,6 @@ public record TopicAccess(Brokers kafka, StateChanges state, Cancellation cancel
     /** Fails if the client's settings keep a producer from being created. Writes nothing. */
     public void requireProducer() {
         kafka.write(writer -> {});
-    }
-
-    private static void refuse(Optional<Obstacle> obstacle) {
-        if (obstacle.isPresent()) {
-            throw CommandException.refused(obstacle.get().text());
-        }
     }
 
     /** Creates the metadata topic of a ready cluster that has none, if {@code --metadata-topic-partitions} was given. */

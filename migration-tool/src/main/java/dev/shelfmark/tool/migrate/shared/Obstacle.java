@@ -3,6 +3,7 @@ package dev.shelfmark.tool.migrate.shared;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.shelfmark.tool.support.console.EscapingWriter;
+import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -105,6 +106,29 @@ public record Obstacle(
 
     public Obstacle asWarning() {
         return new Obstacle(kind, Severity.WARNING, problem, steps);
+    }
+
+    /** Returns this obstacle with a problem that begins with its consequence, such as "do not restart any broker". */
+    public Obstacle asReasonFor(String consequence) {
+        return new Obstacle(kind, severity, consequence + ", because " + problem, steps);
+    }
+
+    /** Stops the command if this is an error, with the problem and its cure on one line. */
+    public void stopIfError() {
+        if (blocks()) {
+            throw toFailure(text());
+        }
+    }
+
+    /** Returns the exception that has the problem as its message, and lists the steps below it. */
+    public CommandException toFailureWithSteps() {
+        return toFailure(problem).withSteps(steps);
+    }
+
+    /** Stops the command if this is an error, and otherwise prints the warning. */
+    public void stopOrWarn(Messages messages) {
+        stopIfError();
+        messages.warning(text());
     }
 
     /**

@@ -10,7 +10,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 
-/** Prints lists of obstacles. */
+/** Prints lists of obstacles, and stops a command because of them. */
 public final class Obstacles {
 
     public static final List<Column<Obstacle>> COLUMNS = List.of(
@@ -61,6 +61,24 @@ public final class Obstacles {
         errors.forEach(error -> progress.line("error: " + error.text()));
         throw first.toFailure(
                 "cannot continue because of the " + errors.size() + " obstacles above. Nothing was changed");
+    }
+
+    /**
+     * Stops the command with the steps of all these errors, each step once.
+     *
+     * @param summary the message if there are several errors, whose problems are first listed on {@code progress}
+     */
+    public static void stopWithSteps(List<Obstacle> errors, String summary, ProgressDisplay progress) {
+        Obstacle first = errors.get(0);
+        if (errors.size() == 1) {
+            throw first.toFailureWithSteps();
+        }
+        errors.forEach(error -> progress.line("error: " + error.problem()));
+        throw first.toFailure(summary)
+                .withSteps(errors.stream()
+                        .flatMap(error -> error.steps().stream())
+                        .distinct()
+                        .toList());
     }
 
     /** Lists the first few elements, as in "a, b, c and 4 more". */

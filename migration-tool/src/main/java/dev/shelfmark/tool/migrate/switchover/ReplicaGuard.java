@@ -11,7 +11,6 @@ import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.tool.migrate.shared.Obstacles;
 import dev.shelfmark.tool.support.cluster.ReplicaSurvey;
 import dev.shelfmark.tool.support.console.Shell;
-import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.Replica;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
@@ -67,19 +66,13 @@ public final class ReplicaGuard {
      * @param warning what the operator must not do yet, as the beginning of the error
      */
     public void requireWhole(String warning) {
-        look().ifPresent(objection -> {
-            throw CommandException.refused(warning + ", because " + objection.problem())
-                    .withSteps(objection.steps());
+        objection().ifPresent(late -> {
+            throw late.asReasonFor(warning).toFailureWithSteps();
         });
     }
 
-    /** Returns what speaks against a restart. It is only a warning, because a migration waits for the cure. */
-    public Optional<Obstacle> asWarning() {
-        return look().map(Obstacle::asWarning);
-    }
-
     /** Asks all replicas of the tiered topics. A broker that is declared absent cannot be elected, so it need not answer. */
-    private Optional<Obstacle> look() {
+    public Optional<Obstacle> objection() {
         Map<Uuid, TopicInfo> visible = run.kafka.topics();
         List<String> tiered = TopicInfo.tieredNames(visible.values());
         ReplicaSurvey survey = ReplicaSurvey.of(

@@ -86,13 +86,13 @@ final class RollingRestart {
         faultyLooks.keySet().retainAll(faulty);
         statuses.replaceAll((id, status) -> faulty.contains(id) ? allowForRestart(id, status, beats.get(id)) : status);
 
-        List<String> lines = new ArrayList<>(List.of(line("brokers", summary(statuses))));
+        List<String> lines = new ArrayList<>(List.of("brokers: " + summary(statuses)));
         for (Status status : statuses.values()) {
             if (!status.detail().isEmpty()) {
-                lines.add(line(name(status.condition()), status.detail()));
+                lines.add(name(status.condition()) + ": " + status.detail());
             }
         }
-        lines.add(line("next", advice(statuses)));
+        lines.add("next: " + advice(statuses));
         return lines;
     }
 
@@ -112,8 +112,7 @@ final class RollingRestart {
     private Map<Integer, Status> readStatuses(Map<Integer, String> objections, Map<Integer, BrokerHeartbeat> beats) {
         ClusterLayout layout = run.kafka.layout();
         Set<Integer> running = Sets.filter(layout.knownBrokers(), layout::isRunning);
-        Set<Integer> objected = new TreeSet<>(running);
-        objected.retainAll(objections.keySet());
+        Set<Integer> objected = new TreeSet<>(Sets.intersection(running, objections.keySet()));
         Map<Integer, Config> settings = run.kafka.brokerSettings(objected);
 
         Map<Integer, Status> statuses = new TreeMap<>();
@@ -183,9 +182,9 @@ final class RollingRestart {
             return "wait for " + (waiting.size() == 1 ? "broker " : "brokers ") + list(waiting)
                     + " before you restart another broker";
         }
-        Optional<Obstacle> late = replicas.asWarning();
+        Optional<Obstacle> late = replicas.objection();
         if (late.isPresent()) {
-            return "do not restart any broker, because " + late.get().text();
+            return late.get().asReasonFor("do not restart any broker").text();
         }
         ClusterLayout layout = run.kafka.layout();
         Set<Integer> absent = Sets.difference(layout.brokersOutOfSync(), statuses.keySet());
@@ -234,9 +233,5 @@ final class RollingRestart {
 
     private static String name(Condition condition) {
         return condition.name().toLowerCase(Locale.ROOT).replace('_', ' ');
-    }
-
-    private static String line(String label, String text) {
-        return label + ": " + text;
     }
 }
