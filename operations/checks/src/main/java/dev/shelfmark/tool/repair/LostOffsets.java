@@ -17,7 +17,6 @@ import dev.shelfmark.tool.check.run.BucketIndex;
 import dev.shelfmark.tool.check.run.CheckScope;
 import dev.shelfmark.tool.check.run.ConsistencyChecker;
 import dev.shelfmark.tool.check.snapshot.CatalogueMode;
-import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.cluster.Coverage.Position;
 import dev.shelfmark.tool.support.cluster.Statuses;
@@ -177,7 +176,7 @@ final class LostOffsets {
     private record GivenUp(Coverage.Gap gap, boolean hasRow) {}
 
     private List<GivenUp> find(CheckScope scope) {
-        if (policy.retirableTopics().isEmpty() && !policy.permits(Permission.ACCEPT_DATA_LOSS)) {
+        if (policy.retirableTopics().isEmpty() && !policy.acceptsDataLoss()) {
             return List.of();
         }
         List<GivenUp> gaps = new ArrayList<>();
@@ -224,7 +223,7 @@ final class LostOffsets {
         RangeSet<Long> kept = offsets(findings, policy::needsRetireOption);
         return findings.stream()
                 .filter(finding -> finding.kind() == FindingType.GAP || finding.cause() == FindingCause.ONLY_LOCAL)
-                .filter(gap -> policy.permits(Permission.ACCEPT_DATA_LOSS)
+                .filter(gap -> policy.acceptsDataLoss()
                         || ofRetired.intersects(GapRules.offsetsOf(gap))
                         || (policy.isRetirable(gap.place()) && isListed))
                 .filter(gap -> !kept.intersects(GapRules.offsetsOf(gap)))

@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.repair;
 
-import dev.shelfmark.audit.status.ClusterStatus;
 import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterRecord;
@@ -141,8 +140,7 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
     private Set<Integer> unconfirmedBrokers(ClusterRecord cluster, Brokers brokers, Set<BrokerHeartbeat> earlier) {
         return Statuses.brokersWithout(
                 brokers.activeBrokers(),
-                ClusterStatus.read(administration(), checker.clusterId(), checker.now())
-                        .runningBrokers(),
+                session.store().status(checker.clusterId()).runningBrokers(),
                 beat -> !earlier.contains(beat)
                         && beat.acknowledged() == ClusterState.READY
                         && beat.acknowledgedRevision() == cluster.revision());

@@ -14,7 +14,6 @@ import dev.shelfmark.tool.check.run.CheckRun;
 import dev.shelfmark.tool.check.run.CheckScope;
 import dev.shelfmark.tool.check.run.ConsistencyChecker;
 import dev.shelfmark.tool.check.snapshot.CatalogueMode;
-import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
 import dev.shelfmark.tool.support.cluster.Coverage;
@@ -284,7 +283,7 @@ record OfflineRepair(
 
     /** Verifies the repaired rows by reading the store as a broker would, instead of trusting the findings. */
     private void requireCoverage(Brokers brokers, Set<PartitionKey> leaderless) {
-        if (policy.permits(Permission.ACCEPT_DATA_LOSS)) {
+        if (policy.acceptsDataLoss()) {
             return;
         }
         List<Coverage.Gap> gaps = gaps(brokers, leaderless);

@@ -311,7 +311,7 @@ final class PartitionRepair implements Repair {
         long unrepaired = partition.findings().stream()
                 .filter(finding -> finding.needsRecovery() || policy.retires(finding))
                 .count();
-        return obstacle(partition, policy.without(RepairPolicy.Permission.REWRITE_ROWS), (int) unrepaired);
+        return obstacle(partition, policy.withoutRewriting(), (int) unrepaired);
     }
 
     private Optional<String> obstacle(CheckedPartition partition, RepairPolicy permitted, int notApplied) {

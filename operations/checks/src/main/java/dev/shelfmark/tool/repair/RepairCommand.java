@@ -5,7 +5,6 @@ import dev.shelfmark.tool.check.CheckSession;
 import dev.shelfmark.tool.check.SessionOptions;
 import dev.shelfmark.tool.check.run.BucketIndex;
 import dev.shelfmark.tool.check.run.ConsistencyChecker;
-import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import dev.shelfmark.tool.support.cli.Confirmation;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.cluster.ClusterIdentity;
@@ -16,10 +15,8 @@ import dev.shelfmark.tool.support.groups.SkipOption;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -218,20 +215,9 @@ public final class RepairCommand extends ToolCommand {
     }
 
     private RepairPolicy policy(String clusterId) {
-        Set<Permission> permissions = EnumSet.noneOf(Permission.class);
-        if (rewrite) {
-            permissions.add(Permission.REWRITE_ROWS);
+        if (acceptDataLoss != null && !acceptDataLoss.equals(clusterId)) {
+            throw CommandException.usage("--accept-data-loss: the cluster is " + clusterId + ", not " + acceptDataLoss);
         }
-        if (noBucketCheck) {
-            permissions.add(Permission.SKIP_BUCKET);
-        }
-        if (acceptDataLoss != null) {
-            if (!acceptDataLoss.equals(clusterId)) {
-                throw CommandException.usage(
-                        "--accept-data-loss: the cluster is " + clusterId + ", not " + acceptDataLoss);
-            }
-            permissions.add(Permission.ACCEPT_DATA_LOSS);
-        }
-        return new RepairPolicy(retire, permissions);
+        return new RepairPolicy(retire, rewrite, acceptDataLoss != null, noBucketCheck);
     }
 }

@@ -10,7 +10,6 @@ import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.check.rules.ExpiredRows;
 import dev.shelfmark.tool.check.run.ConsistencyChecker;
 import dev.shelfmark.tool.check.snapshot.KnownTopic;
-import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import dev.shelfmark.tool.support.cluster.ClusterIdentity;
 import dev.shelfmark.tool.support.cluster.StaleOffsets;
 import dev.shelfmark.tool.support.console.Shell;
@@ -57,7 +56,7 @@ record RepairPlan(
                 && !summary.omitted(Unexamined.OBJECTS)
                 && topicsToRetire.isEmpty()
                 && unfinished.isEmpty()
-                && (areLossesExpected || policy.permits(Permission.ACCEPT_DATA_LOSS));
+                && (areLossesExpected || policy.acceptsDataLoss());
     }
 
     /** Whether finished rows remain whose segments the bucket or the brokers' log lacks. */
@@ -86,7 +85,7 @@ record RepairPlan(
             return unprotected;
         }
         // --accept-data-loss overrides the reasons below, but not those above.
-        if (policy.permits(Permission.ACCEPT_DATA_LOSS)) {
+        if (policy.acceptsDataLoss()) {
             return Optional.empty();
         }
         String howToAccept =
@@ -160,7 +159,7 @@ record RepairPlan(
                         "some rows of " + topic + " can only be retired once they are older than --age. If no broker"
                                 + " is still deleting them, run 'shelfmark repair " + retireAtOnce(topic) + "'");
             } else if (finding.isDamagedDuplicate()
-                    || (finding.cause().remedy() == Remedy.REWRITE && !policy.permits(Permission.REWRITE_ROWS))) {
+                    || (finding.cause().remedy() == Remedy.REWRITE && !policy.mayRewrite())) {
                 unfinished.add("lookups in " + topic + " may fail until you follow the advice for " + finding.kind());
             }
             if (finding.cause().severity() == Severity.LOSS) {

@@ -10,7 +10,6 @@ import dev.shelfmark.tool.check.run.BucketIndex;
 import dev.shelfmark.tool.check.run.ConsistencyChecker;
 import dev.shelfmark.tool.check.run.WrongBucketCheck;
 import dev.shelfmark.tool.check.snapshot.CatalogueMode;
-import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import dev.shelfmark.tool.support.cluster.ClusterIdentity;
 import dev.shelfmark.tool.support.cluster.MarkerStatus;
 import dev.shelfmark.tool.support.cluster.SharedTopics;
@@ -169,7 +168,7 @@ record RepairPlanner(
         // Without brokers we cannot verify the catalogue, so only go ahead if the operator expects it to stay paused.
         boolean mayStayPaused = unknownTopics || checker.state() == ClusterState.RECOVERING;
         boolean lacksBrokers = brokers == null && !mayStayPaused;
-        boolean lacksBucket = checker.bucketIndex() == null && !policy.permits(Permission.SKIP_BUCKET);
+        boolean lacksBucket = checker.bucketIndex() == null && !policy.maySkipBucket();
         if (lacksBrokers || lacksBucket) {
             throw reason.toRefusal(
                     "A recovery needs --bootstrap-server and --bucket, or both in the configuration file (docs/guides/recovery.md). Nothing was changed");

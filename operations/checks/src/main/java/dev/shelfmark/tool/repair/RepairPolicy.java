@@ -5,7 +5,6 @@ import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.finding.FindingCause.Remedy;
 import dev.shelfmark.tool.check.snapshot.CatalogueMode;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -13,32 +12,14 @@ import java.util.Set;
  * Decides which findings are repaired, based on what the operator has permitted.
  *
  * @param retirableTopics the topics given in {@code --retire}, as names, patterns or ids
+ * @param mayRewrite whether to overwrite rows that are unreadable or contradict their objects: {@code --rewrite}
+ * @param acceptsDataLoss whether to resume tiered storage although the catalogue lacks records: {@code --accept-data-loss}
+ * @param maySkipBucket whether to recover without listing the bucket: {@code --no-bucket-check}
  */
-record RepairPolicy(List<String> retirableTopics, Set<Permission> permissions) {
+record RepairPolicy(List<String> retirableTopics, boolean mayRewrite, boolean acceptsDataLoss, boolean maySkipBucket) {
 
-    /** Things that {@code repair} only does when explicitly asked. */
-    enum Permission {
-        /** Overwrite rows that are unreadable or contradict their objects: {@code --rewrite}. */
-        REWRITE_ROWS,
-        /** Resume tiered storage although the catalogue lacks records: {@code --accept-data-loss}. */
-        ACCEPT_DATA_LOSS,
-        /** Recover without listing the bucket: {@code --no-bucket-check}. */
-        SKIP_BUCKET
-    }
-
-    RepairPolicy {
-        retirableTopics = List.copyOf(retirableTopics);
-        permissions = Set.copyOf(permissions);
-    }
-
-    boolean permits(Permission permission) {
-        return permissions.contains(permission);
-    }
-
-    RepairPolicy without(Permission permission) {
-        Set<Permission> remaining = new HashSet<>(permissions);
-        remaining.remove(permission);
-        return new RepairPolicy(retirableTopics, remaining);
+    RepairPolicy withoutRewriting() {
+        return new RepairPolicy(retirableTopics, false, acceptsDataLoss, maySkipBucket);
     }
 
     /** Returns those of a partition's findings that should be repaired. */
@@ -76,9 +57,7 @@ record RepairPolicy(List<String> retirableTopics, Set<Permission> permissions) {
 
     /** Whether a finding's row will be removed and then rebuilt from its objects. */
     boolean rewrites(Finding finding) {
-        return permits(Permission.REWRITE_ROWS)
-                && finding.cause().remedy() == Remedy.REWRITE
-                && finding.action() != null;
+        return mayRewrite && finding.cause().remedy() == Remedy.REWRITE && finding.action() != null;
     }
 
     /** Whether a finding's row would be retired if the operator named its topic. */

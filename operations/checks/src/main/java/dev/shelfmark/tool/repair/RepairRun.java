@@ -11,7 +11,6 @@ import dev.shelfmark.tool.check.run.BucketIndex;
 import dev.shelfmark.tool.check.run.CheckScope;
 import dev.shelfmark.tool.check.run.ConsistencyChecker;
 import dev.shelfmark.tool.check.snapshot.CatalogueMode;
-import dev.shelfmark.tool.repair.RepairPolicy.Permission;
 import dev.shelfmark.tool.support.cli.Workers;
 import dev.shelfmark.tool.support.cluster.ClusterIdentity;
 import dev.shelfmark.tool.support.cluster.StaleOffsets;
@@ -109,7 +108,7 @@ final class RepairRun implements AutoCloseable {
         if (executor == null) {
             return checkAndRepair(scope, policy, selected -> Set.of(), Outcome.WOULD_REPAIR);
         }
-        if (scope.mode() == CatalogueMode.PAUSED && policy.permits(Permission.REWRITE_ROWS)) {
+        if (scope.mode() == CatalogueMode.PAUSED && policy.mayRewrite()) {
             long unreadablePartitions = removeDamagedRows(scope, executor);
             if (unreadablePartitions > 0) {
                 // Go round again, because the store only now accepts changes to the other rows of these partitions.
@@ -118,7 +117,7 @@ final class RepairRun implements AutoCloseable {
             repaired += unreadablePartitions;
         }
         // This pass rebuilds the removed rows from their objects. Rows that are still damaged are only reported.
-        return checkAndRepair(scope, policy.without(Permission.REWRITE_ROWS), executor::apply, Outcome.REPAIRED);
+        return checkAndRepair(scope, policy.withoutRewriting(), executor::apply, Outcome.REPAIRED);
     }
 
     /**

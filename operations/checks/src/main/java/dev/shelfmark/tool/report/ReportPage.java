@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.report;
 
+import com.google.common.io.Resources;
 import com.samskivert.mustache.Mustache;
 import com.samskivert.mustache.MustacheException;
 import dev.shelfmark.store.SegmentState;
@@ -10,7 +11,6 @@ import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.Json;
 import java.io.BufferedWriter;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.io.Writer;
@@ -24,7 +24,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 
 /**
  * Renders a report with the template {@code report.html}, which escapes every value in double braces.
@@ -99,9 +98,7 @@ record ReportPage(
     }
 
     private static String resource(String name) throws IOException {
-        try (InputStream in = Objects.requireNonNull(ReportPage.class.getResourceAsStream(name), name)) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        }
+        return Resources.toString(Resources.getResource(ReportPage.class, name), StandardCharsets.UTF_8);
     }
 
     private List<Total> totals() {

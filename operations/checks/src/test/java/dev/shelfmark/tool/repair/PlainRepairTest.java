@@ -17,7 +17,6 @@ import dev.shelfmark.tool.check.snapshot.CatalogueMode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -144,7 +143,7 @@ final class PlainRepairTest extends TieredCluster {
                             .withAction(new Finding.PutRow(row, in(state, row))))
                     .toList();
 
-            assertThat(new RepairPolicy(List.of(), Set.of()).select(findings, mode))
+            assertThat(new RepairPolicy(List.of(), false, false, false).select(findings, mode))
                     .isEmpty();
         }
     }
