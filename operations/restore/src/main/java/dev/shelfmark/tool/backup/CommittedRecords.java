@@ -11,8 +11,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
@@ -30,16 +30,12 @@ public record CommittedRecords(KafkaClients kafka, String topic) {
             Map<TopicPartition, Long> ends, Deadline deadline, Messages messages) {
         Map<TopicPartition, Long> held = new HashMap<>();
         consume(consumer -> {
-            BooleanSupplier haveEnded = () -> {
-                held.clear();
-                held.putAll(Maps.filterEntries(
-                        consumer.endOffsets(ends.keySet()),
-                        stable -> stable.getValue() < ends.getOrDefault(stable.getKey(), -1L)));
-                return held.isEmpty();
-            };
-            if (!haveEnded.getAsBoolean()) {
+            Supplier<Map<TopicPartition, Long>> look = () -> Maps.filterEntries(
+                    consumer.endOffsets(ends.keySet()),
+                    stable -> stable.getValue() < ends.getOrDefault(stable.getKey(), -1L));
+            if (!look.get().isEmpty()) {
                 messages.line("waiting for the open transactions in " + topic);
-                deadline.await(POLL, haveEnded);
+                held.putAll(deadline.poll(POLL, look, Map::isEmpty));
             }
         });
         return held;

@@ -48,8 +48,7 @@ final class LogOffsets {
 
     private static void keep(
             Map<TopicPartition, Answer<ListOffsetsResultInfo>> answers, BiConsumer<TopicPartition, Long> each) {
-        answers.forEach(
-                (partition, answer) -> answer.known().ifPresent(known -> each.accept(partition, known.offset())));
+        Answer.onlyKnown(answers).forEach((partition, known) -> each.accept(partition, known.offset()));
     }
 
     /** A known start is kept even if the end is unknown, or a restore would bring back records that were deleted. */

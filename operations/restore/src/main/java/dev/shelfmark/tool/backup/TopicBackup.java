@@ -4,6 +4,7 @@ import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.tool.restore.files.SettingsBackup;
 import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Assignment;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.KafkaClients;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
@@ -144,9 +145,7 @@ record TopicBackup(KafkaClients kafka, Brokers cluster, EarlierRuns earlier, Sho
         if (!info.cleanupPolicy().contains(TopicConfig.CLEANUP_POLICY_COMPACT)) {
             return earlierRecords(topic, "the topic is not compacted. Enable tiering for it instead");
         }
-        if (topic.partitions().stream()
-                .anyMatch(partition ->
-                        partition.leader() == null || partition.leader().isEmpty())) {
+        if (!Assignment.of(topic).values().stream().allMatch(Assignment::hasLeader)) {
             return earlierRecords(topic, "a partition has no leader");
         }
         try {

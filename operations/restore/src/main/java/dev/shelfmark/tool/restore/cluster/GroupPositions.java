@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
@@ -24,17 +23,15 @@ final class GroupPositions {
     private final Set<String> savedIds;
     private final Map<String, Plan.Topic> topics;
     private final Map<TopicPartition, List<OffsetRange>> gaps;
-    private final BiConsumer<String, String> notes;
+    private final Remarks remarks;
 
-    /** Passes each note to {@code notes}, with the id of the group that it concerns. */
-    GroupPositions(
-            SettingsBackup backup, List<Plan.Topic> topics, List<Proposal.Row> rows, BiConsumer<String, String> notes) {
-        this.savedIds = backup.topics().stream().map(SettingsBackup.Topic::id).collect(Collectors.toSet());
+    GroupPositions(SettingsBackup backup, List<Plan.Topic> topics, List<Proposal.Row> rows, Remarks remarks) {
+        this.savedIds = backup.topicsById().keySet();
         this.topics = topics.stream().collect(Collectors.toMap(Plan.Topic::name, topic -> topic));
         this.gaps = rows.stream()
                 .collect(Collectors.toMap(
                         row -> row.partition().name(), row -> row.lost().gaps()));
-        this.notes = notes;
+        this.remarks = remarks;
     }
 
     /** Returns the offsets to set, by group id, for the saved consumer groups or for the saved share groups. */
@@ -65,12 +62,12 @@ final class GroupPositions {
             if (saved != null) {
                 planned.add(withinLog(group, saved, partition));
             } else if (hadRestoredRecords(topic, partition)) {
-                notes.accept(
+                remarks.note(
                         "groups that follow auto.offset.reset in some partitions, because they had no position"
                                 + " there although the partition had records",
                         group);
             } else {
-                notes.accept(
+                remarks.note(
                         "groups that start at the beginning of some partitions, because the backup has no position"
                                 + " for them",
                         group);
@@ -96,18 +93,18 @@ final class GroupPositions {
     private Position withinLog(String group, Position saved, Plan.Partition partition) {
         Plan.Log log = partition.log();
         if (saved.offset() > log.end()) {
-            notes.accept(
+            remarks.note(
                     "groups that had already read some of the lost records, and will continue with the first new"
                             + " record",
                     group);
         }
         if (saved.offset() < log.start()) {
-            notes.accept("groups that skip unread records, because the log starts after their offset", group);
+            remarks.note("groups that skip unread records, because the log starts after their offset", group);
         }
         long offset = Math.max(log.start(), Math.min(saved.offset(), log.end()));
         for (OffsetRange gap : gaps.getOrDefault(partition.name(), List.of())) {
             if (gap.contains(offset)) {
-                notes.accept("groups that continue after a gap that they had reached", group);
+                remarks.note("groups that continue after a gap that they had reached", group);
                 offset = gap.end();
             }
         }

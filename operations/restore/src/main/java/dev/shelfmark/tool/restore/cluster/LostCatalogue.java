@@ -10,7 +10,6 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.ListedPartition;
-import dev.shelfmark.store.admin.StoreAdministration;
 import dev.shelfmark.store.cluster.BrokerRecord;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.CatalogueCondition;
@@ -36,7 +35,7 @@ final class LostCatalogue {
     private static final int THREADS = 4;
     private static final Duration ASK_EVERY = Duration.ofMillis(200);
 
-    private final StoreAdministration administration;
+    private final StoreHandle target;
     private final CatalogueStore store;
     private final ProgressDisplay progress;
     private final ToolContext context;
@@ -44,7 +43,7 @@ final class LostCatalogue {
 
     /** Reads the cluster's record, or fails. */
     LostCatalogue(StoreHandle target, String clusterId, ToolContext context, ProgressDisplay progress) {
-        this.administration = target.administration();
+        this.target = target;
         this.store = target.store();
         this.progress = progress;
         this.context = context;
@@ -79,7 +78,7 @@ final class LostCatalogue {
      */
     void requireComplete(SettingsBackup backup, boolean vouchedFor, String bucket) {
         ClusterRecords.requireNoUnfinishedRestore(lost);
-        ClusterStatus status = ClusterStatus.read(administration, lost.clusterId(), context.now());
+        ClusterStatus status = target.status(lost.clusterId());
         List<Problem> refusals = status.refusals().problemsOfCatalogue();
         if (!refusals.isEmpty()) {
             throw CommandException.refused(

@@ -6,17 +6,16 @@ import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.restore.files.SettingsBackup;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
 
 /** The topics of the backup, joined by their ids with the partitions of the catalogue. Thread-safe. */
 final class LostTopics {
     private final SettingsBackup backup;
     private final Instant now;
-    private final Map<String, LostTopic> byId = new ConcurrentHashMap<>();
+    private final Map<String, LostTopic> byId = new ConcurrentSkipListMap<>();
 
     LostTopics(SettingsBackup backup, Instant now) {
         this.backup = backup;
@@ -50,8 +49,6 @@ final class LostTopics {
 
     /** Returns the topics in the order of their ids. */
     List<LostTopic> all() {
-        return byId.values().stream()
-                .sorted(Comparator.comparing(topic -> topic.id))
-                .toList();
+        return List.copyOf(byId.values());
     }
 }

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.restore.cluster;
 
+import dev.shelfmark.tool.restore.files.Plan;
 import dev.shelfmark.tool.restore.files.SettingsBackup;
 import dev.shelfmark.tool.support.log.RetentionLimits;
 import java.util.List;
@@ -12,18 +13,10 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.storage.internals.log.LogConfig;
-import org.jspecify.annotations.Nullable;
 
 /** Turns the saved settings into those of the new cluster's topics. */
 final class PlannedSettings {
     private static final String MIN_IN_SYNC = TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG;
-
-    /**
-     * The settings of one topic.
-     *
-     * @param retention the saved limits that {@code config} suspends
-     */
-    record OfTopic(Map<String, String> config, Map<String, String> retention, Set<String> inherited) {}
 
     /** The lost cluster's default of {@code min.insync.replicas}, or a higher one from a node's file. */
     private final int minInSync;
@@ -63,12 +56,13 @@ final class PlannedSettings {
         return value != null && isValid(key, value) ? Long.parseLong(value.strip()) : -1;
     }
 
-    /**
-     * Plans a topic's settings. An inherited value stays inherited only if the new nodes give the same.
-     *
-     * @param saved null if the topic is not in the backup
-     */
-    OfTopic of(SettingsBackup.@Nullable Topic saved, boolean hasSegments) {
+    /** Returns a topic with its planned settings. An inherited value stays inherited only if the new nodes give the same. */
+    Plan.Topic applyTo(
+            LostTopic topic,
+            boolean hasSegments,
+            List<Plan.Partition> partitions,
+            List<SettingsBackup.SavedRecord> records) {
+        SettingsBackup.Topic saved = topic.saved;
         Map<String, String> config = saved == null ? new TreeMap<>() : validSettings(saved);
         Set<String> inherited = saved == null ? Set.of() : saved.inherited();
         Map<String, String> retention = Map.of();
@@ -85,7 +79,7 @@ final class PlannedSettings {
                 config.remove(key);
             }
         }
-        return new OfTopic(config, retention, inherited);
+        return new Plan.Topic(topic.name, topic.id, config, retention, inherited, partitions, records);
     }
 
     /**

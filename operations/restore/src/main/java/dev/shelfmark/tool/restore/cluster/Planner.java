@@ -55,9 +55,8 @@ final class Planner {
     }
 
     private Proposal propose(String lostClusterId, Instant now) {
-        List<Plan.Topic> topics = TopicSelection.choose(lost, choices, remarks).stream()
-                .map(this::topic)
-                .toList();
+        List<Plan.Topic> topics = new TopicSelection(lost, choices, remarks)
+                .choose().stream().map(this::topic).toList();
         for (String name : choices.partitionCounts.keySet()) {
             if (lost.all().stream().noneMatch(topic -> topic.name.equals(name))) {
                 throw CommandException.usage("--partitions: the cluster has no topic " + name);
@@ -67,7 +66,7 @@ final class Planner {
         // records as duplicates and drop them. No cluster uses 1,000 ids per millisecond, so this value is safe even if
         // the lost cluster was itself restored.
         long firstProducerId = now.toEpochMilli() * 1_000;
-        GroupPositions positions = new GroupPositions(backup, topics, rows, remarks::note);
+        GroupPositions positions = new GroupPositions(backup, topics, rows, remarks);
         Plan plan = new Plan(
                 JsonFile.VERSION,
                 lostClusterId,
@@ -119,9 +118,7 @@ final class Planner {
             rows.add(new Proposal.Row(partition, source, !records.isEmpty()));
             addSegments(topic, partition, source);
         }
-        PlannedSettings.OfTopic planned = settings.of(topic.saved, hasSegments);
-        return new Plan.Topic(
-                topic.name, topic.id, planned.config(), planned.retention(), planned.inherited(), partitions, records);
+        return settings.applyTo(topic, hasSegments, partitions, records);
     }
 
     private void addSegments(LostTopic topic, Plan.Partition partition, LostPartition source) {

@@ -8,6 +8,7 @@ import dev.shelfmark.store.Selection;
 import dev.shelfmark.tool.restore.files.Plan;
 import dev.shelfmark.tool.storage.reader.ReconstructedLog;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.log.CountedLog;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +54,7 @@ record TieredLog(PartitionSummary summary, ReconstructedLog lineage) {
             long end = Math.max(lineage.logStart(), highest == null ? 0 : highest.getValue() + 1);
             return new Plan.Log(end, end, epochs, leaderEpoch, 0, 0, summary.version());
         }
-        long bytes = segments.stream().mapToLong(SegmentRecord::sizeInBytes).sum();
+        long bytes = CountedLog.bytesOf(segments);
         return new Plan.Log(
                 epochs.firstEntry().getValue(),
                 last.endOffset() + 1,

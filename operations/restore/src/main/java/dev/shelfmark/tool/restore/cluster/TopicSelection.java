@@ -26,18 +26,14 @@ final class TopicSelection {
     private final List<LostTopic> chosen = new ArrayList<>();
     private final List<LostTopic> undecided = new ArrayList<>();
 
-    private TopicSelection(LostTopics lost, Choices choices, Remarks remarks) {
+    TopicSelection(LostTopics lost, Choices choices, Remarks remarks) {
         this.lost = lost;
         this.choices = choices;
         this.remarks = remarks;
     }
 
     /** Returns the topics to restore, in the order of their names. */
-    static List<LostTopic> choose(LostTopics lost, Choices choices, Remarks remarks) {
-        return new TopicSelection(lost, choices, remarks).choose();
-    }
-
-    private List<LostTopic> choose() {
+    List<LostTopic> choose() {
         requireKnown("--exclude", choices.excluded);
         requireKnown("--include", choices.included);
         Map<String, List<LostTopic>> byName = new TreeMap<>();

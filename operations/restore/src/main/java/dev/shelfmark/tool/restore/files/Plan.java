@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
-import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -88,7 +87,7 @@ public record Plan(
             long bytes,
             long version) {}
 
-    /** Returns a copy of the plan without the named topics and their group offsets. */
+    /** Returns a copy of the plan without the named topics. The groups keep their offsets in those topics. */
     public Plan without(Set<String> names) {
         List<Topic> remainingTopics =
                 topics.stream().filter(topic -> !names.contains(topic.name())).toList();
@@ -100,22 +99,11 @@ public record Plan(
                 remainingTopics,
                 acls,
                 quotas,
-                without(names, groups),
-                without(names, shareGroups),
+                groups,
+                shareGroups,
                 shareGroupSettings,
                 metadataTopicPartitions,
                 minInSyncReplicas);
-    }
-
-    private static Map<String, List<SettingsBackup.Position>> without(
-            Set<String> topics, Map<String, List<SettingsBackup.Position>> groups) {
-        Map<String, List<SettingsBackup.Position>> remaining = new TreeMap<>();
-        groups.forEach((group, positions) -> remaining.put(
-                group,
-                positions.stream()
-                        .filter(position -> !topics.contains(position.topic()))
-                        .toList()));
-        return remaining;
     }
 
     public List<Partition> partitions() {

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.restore.files;
 
+import com.google.common.collect.Maps;
 import dev.shelfmark.tool.restore.files.SettingsBackup.Position;
 import dev.shelfmark.tool.restore.files.SettingsBackup.Topic;
 import dev.shelfmark.tool.support.console.Formats;
@@ -9,7 +10,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Says in what a backup has markedly less than another. Lost disks and a deliberate deletion can look the same, so the
@@ -86,8 +86,6 @@ public final class Shrinkage {
     }
 
     private static Set<String> withOffsets(Map<String, List<Position>> groups) {
-        return groups.keySet().stream()
-                .filter(id -> !groups.getOrDefault(id, List.of()).isEmpty())
-                .collect(Collectors.toSet());
+        return Maps.filterValues(groups, positions -> !positions.isEmpty()).keySet();
     }
 }

@@ -16,7 +16,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -52,13 +51,10 @@ record NewCluster(KafkaClients kafka, Duration timeout, ProgressDisplay progress
 
     /** Waits until a condition holds, and returns whether it does. */
     boolean await(String step, BooleanSupplier condition) {
-        AtomicBoolean holds = new AtomicBoolean();
-        Deadline.in(timeout).await(PAUSE, () -> {
+        return Deadline.in(timeout).await(PAUSE, () -> {
             showStep(step);
-            holds.set(condition.getAsBoolean());
-            return holds.get();
+            return condition.getAsBoolean();
         });
-        return holds.get();
     }
 
     /**
