@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
@@ -69,6 +70,7 @@ final class ExplainCommandTest {
         partition(0, 20);
         // Like an internal topic, which a lookup by name still finds.
         shell.brokers.unlisted.add("orders");
+        shell.topic(UUID.randomUUID(), "payments", -1);
 
         assertThat(explain("")).contains("on the leaders' disks");
     }
