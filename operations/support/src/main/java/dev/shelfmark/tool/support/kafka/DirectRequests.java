@@ -55,7 +55,8 @@ final class DirectRequests implements AutoCloseable {
         }
         NetworkClient client = open;
         Set<Node> unsent = new HashSet<>(requests.keySet());
-        Deadline.in(timeout).await(() -> {
+        // The poll already waits for the network, and a further pause would delay every answer.
+        Deadline.in(timeout).await(Duration.ZERO, () -> {
             long now = Time.SYSTEM.milliseconds();
             requests.forEach((node, request) -> {
                 if (unsent.contains(node) && client.connectionFailed(node)) {
