@@ -135,7 +135,7 @@ final class WithoutDatabaseBrokerTest {
             }
             TwoBrokers.eventually(
                     "two uploads", () -> assertThat(topic.remoteSegments(0)).hasSizeGreaterThan(1));
-            String unexamined = "that needs Kafka 3.9 or newer";
+            String unexamined = "because broker 1 is older than Kafka 3.9";
             String obstacle = "a migration needs Kafka 3.9 or newer";
 
             assertThat(ask(cluster, 1, "assess")).contains("old: ", "Verdict", obstacle, unexamined);
