@@ -54,6 +54,9 @@ final class LeftOutRecordsBrokerTest {
                 JdbcCatalogue scratch = JdbcCatalogue.start();
                 TestCluster cluster = TestCluster.builder()
                         .brokers(2)
+                        // If the emptied broker is unfenced before it has reported its new directory, Kafka elects it
+                        // only in its periodic round, which by default comes every five minutes.
+                        .brokerConfig("unclean.leader.election.interval.ms", "1000")
                         .catalogue(catalogue.brokerProperties())
                         .startAsNew(catalogue)) {
             TieredTopic topic =
