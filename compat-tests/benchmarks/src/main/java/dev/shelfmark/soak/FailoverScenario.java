@@ -8,6 +8,7 @@ import dev.shelfmark.compat.broker.ShelfmarkCommand;
 import dev.shelfmark.compat.broker.TestCluster;
 import dev.shelfmark.compat.broker.TieredTopic;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
+import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.servers.LocalPostgres;
 import dev.shelfmark.servers.PgBouncer;
 import dev.shelfmark.servers.PostgresStandby;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.BinaryOperator;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
@@ -224,10 +226,13 @@ final class FailoverScenario implements Scenario {
      */
     @Override
     public void removeLeftovers(SoakRun run) {
-        // A lost deletion of a topic is replayed within a minute.
-        Awaitility.await("a check without findings")
-                .atMost(LIMIT)
-                .untilAsserted(() -> assertThat(shelfmark(run, "check").exit()).isZero());
+        // A lost deletion of a topic is replayed within a minute. On a busy machine, a single check can take longer
+        // than
+        // that, so the one that counts has to begin afterwards.
+        BooleanSupplier findsNothing = () -> shelfmark(run, "check").exit() == 0;
+        if (!Deadline.in(LIMIT).await(Duration.ofSeconds(1), findsNothing)) {
+            shelfmark(run, "check").exits(0);
+        }
         shelfmark(run, "clean", "--age", "0s", "--plan", "plan.jsonl").exits(0);
         shelfmark(run, "clean", "--age", "0s", "--plan", "plan.jsonl", "--yes").exits(0);
     }
