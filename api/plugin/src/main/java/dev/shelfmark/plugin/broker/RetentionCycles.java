@@ -101,6 +101,9 @@ public final class RetentionCycles {
         /** The highest tiered offset that the broker had been given when the previous cycle began. */
         private volatile long toldOffset = -1;
 
+        /** The end of the last upload, if that had been acknowledged when the previous cycle began. */
+        private volatile long uploadedOffset = -1;
+
         /** Not kept across elections, because a resignation interrupts the thread that is waiting for the answer. */
         private final AtomicReference<@Nullable Upload> lastUpload = new AtomicReference<>();
 
@@ -219,6 +222,7 @@ public final class RetentionCycles {
         Leadership leadership = leadershipOf(partition);
         leadership.hasAsked = false;
         leadership.toldOffset = -1;
+        leadership.uploadedOffset = -1;
         leadership.lastUpload.set(null);
     }
 
@@ -278,8 +282,8 @@ public final class RetentionCycles {
     }
 
     /**
-     * Returns what the leader knows in the cycle that begins. The latest answer about the highest tiered offset
-     * does not count yet, because it may have gone to a thread that applies it only after this cycle has measured the log.
+     * Returns what the leader knows in the cycle that begins. The latest answer, about the highest tiered offset or to an
+     * upload, does not count yet, because its thread may apply it only after this cycle has measured the log.
      */
     private KnownOffsets nextKnownOffsets(TopicIdPartition partition, Leadership leadership, Replica replica) {
         synchronized (replica) {
@@ -288,6 +292,8 @@ public final class RetentionCycles {
             long told = leadership.toldOffset;
             leadership.toldOffset = leadership.hasAsked ? EVERY_OFFSET : replica.tieredOffset;
             long acknowledged = acknowledgedOffset(leadership, replica);
+            Upload upload = leadership.lastUpload.get();
+            leadership.uploadedOffset = upload != null && upload.isAcknowledged() ? upload.endOffset : -1;
             return new KnownOffsets(told, told < 0 ? acknowledged : Math.min(told, acknowledged));
         }
     }
@@ -298,8 +304,7 @@ public final class RetentionCycles {
             // anyway.
             return EVERY_OFFSET;
         }
-        Upload upload = leadership.lastUpload.get();
-        return Math.max(replica.tieredOffset, upload != null && upload.isAcknowledged() ? upload.endOffset : -1);
+        return Math.max(replica.tieredOffset, leadership.uploadedOffset);
     }
 
     /** If the log cannot be read, the last offsets and epochs stay in force. */

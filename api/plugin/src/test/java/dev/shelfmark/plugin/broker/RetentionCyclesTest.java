@@ -907,6 +907,20 @@ final class RetentionCyclesTest {
     }
 
     @Test
+    void theAnswerToAnUploadMayReachTheLogOnlyAfterTheNextCycleHasMeasuredIt() {
+        cycles.onHighestOffsetAnswered(ORDERS, Optional.of(9L));
+        run(2);
+        localStart = 10;
+        localBytes = BYTES;
+        upload(10).complete(null);
+        afterLocalSize = () -> localBytes = 0;
+        assertThat(run(1)).isEqualTo(5);
+
+        limit = 5 * BYTES;
+        assertThat(run(2)).isEqualTo(6);
+    }
+
+    @Test
     void aReplacedLeadersUploadCountsOnlyAsALocalSegment() {
         run(2);
         localStart = 10;
