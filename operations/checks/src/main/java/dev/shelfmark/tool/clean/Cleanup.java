@@ -104,7 +104,7 @@ final class Cleanup {
     private CheckSummary forEachPartition(Predicate<Finding> wanted, Outcome outcome, Handler handler) {
         try (FindingsTable table = session.newTable(checker.advice())) {
             CheckSummary summary = checker.checkPartitions(findings -> {
-                if (isQuarantined(findings)) {
+                if (Finding.hasQuarantine(findings)) {
                     quarantinedPartitions++;
                     return;
                 }
@@ -152,12 +152,8 @@ final class Cleanup {
         session.requireRightBucket(checker, CatalogueMode.IN_USE);
     }
 
-    private static boolean isQuarantined(List<Finding> ofPartition) {
-        return ofPartition.stream().anyMatch(Finding::isQuarantine);
-    }
-
     private static void requireNoSignOfLostRows(List<Finding> findings) {
-        if (isQuarantined(findings)) {
+        if (Finding.hasQuarantine(findings)) {
             // A quarantined partition is skipped anyway, and its loss does not imply that other partitions lack rows.
             return;
         }

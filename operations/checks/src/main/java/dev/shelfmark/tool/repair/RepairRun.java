@@ -161,8 +161,7 @@ final class RepairRun implements AutoCloseable {
                 builder.add(findings);
                 // This partition was quarantined after the repair was planned, so it is not locked and must be left
                 // alone.
-                boolean isQuarantined = findings.stream().anyMatch(Finding::isQuarantine);
-                List<Finding> selected = isQuarantined
+                List<Finding> selected = Finding.hasQuarantine(findings)
                         ? List.of()
                         : permitted.select(findings, scope.mode()).stream()
                                 .filter(finding -> !isHeldBack.test(finding, scope.mode()))

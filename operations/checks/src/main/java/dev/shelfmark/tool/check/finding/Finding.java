@@ -136,8 +136,8 @@ public record Finding(
                 && !put.after().finished();
     }
 
-    public boolean isQuarantine() {
-        return cause == FindingCause.QUARANTINED;
+    public static boolean hasQuarantine(List<Finding> ofPartition) {
+        return ofPartition.stream().anyMatch(finding -> finding.cause == FindingCause.QUARANTINED);
     }
 
     public Finding withSegment(@Nullable String id) {

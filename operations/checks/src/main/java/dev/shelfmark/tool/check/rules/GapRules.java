@@ -41,12 +41,8 @@ public final class GapRules {
                 .flatMap(segment -> LeaderLog.beforeCut(segment, snapshot::cutOf))
                 .toList();
         List<Finding> gaps = new ArrayList<>(betweenSegments(snapshot, segments));
-        List<Finding> ofTieredRange = inTieredRange(snapshot, segments);
-        if (gaps.isEmpty() && ofTieredRange.isEmpty()) {
-            return List.of();
-        }
         Set<Long> reported = gaps.stream().map(Finding::startOffset).collect(Collectors.toSet());
-        ofTieredRange.stream()
+        inTieredRange(snapshot, segments).stream()
                 .filter(gap -> !reported.contains(gap.startOffset()))
                 .forEach(gaps::add);
         return gaps.stream()
