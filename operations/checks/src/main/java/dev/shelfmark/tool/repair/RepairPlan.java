@@ -154,7 +154,7 @@ record RepairPlan(
                                 + " have their records on disk. Save those first"
                                 + " (docs/guides/repair.md#save-records-that-only-the-brokers-have), and then run 'shelfmark"
                                 + " repair " + retireAtOnce(topic) + "'");
-            } else if (finding.cause().remedy() == Remedy.RETIRE && policy.isRetirable(finding.place())) {
+            } else if (finding.cause() == FindingCause.DELETED_TOPIC && policy.isRetirable(finding.place())) {
                 unfinished.add(
                         "some rows of " + topic + " can only be retired once they are older than --age. If no broker"
                                 + " is still deleting them, run 'shelfmark repair " + retireAtOnce(topic) + "'");

@@ -17,6 +17,8 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.TopicIdPartition;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -122,9 +124,52 @@ final class UncleanElectionTest extends TieredCluster {
             throw CommandException.kafka("no answer from the leader", null);
         };
 
+        assertThat(repair(" --yes --retire orders").exits(1).err())
+                .contains("no answer from the leader")
+                .doesNotContain("--age");
+
+        assertThat(state(cut)).isEqualTo(SegmentState.COPY_SEGMENT_FINISHED);
+    }
+
+    @Test
+    void theOldLeaderMayLeadAgainWithoutForgettingItsLastTieredOffset() {
+        latestTiered(499);
+
+        repair(" --yes --retire orders");
+
+        assertThat(state(cut)).isEqualTo(SegmentState.COPY_SEGMENT_FINISHED);
+        assertThat(state(abandoned)).isEqualTo(SegmentState.DELETE_SEGMENT_FINISHED);
+    }
+
+    @Test
+    void theNewLeaderMayBeElectedJustAfterTheRepairHasFoundNone() {
+        shell.brokers.onLeaderLookup = () -> shell.brokers.leader = null;
+        shell.brokers.onTieredOffsets = () -> shell.brokers.leader = 1;
+
         repair(" --yes --retire orders").exits(1);
 
         assertThat(state(cut)).isEqualTo(SegmentState.COPY_SEGMENT_FINISHED);
+    }
+
+    @RepeatedTest(value = 20, name = "before question {currentRepetition} about the log")
+    void theElectionMayHappenWhileALostSegmentIsGivenUp(RepetitionInfo moment) {
+        row(segment(500, 599));
+        latestTiered(599);
+        shell.logEnd(TOPIC, 7, 700);
+        shell.brokers.epochEnds.clear();
+        AtomicInteger questions = new AtomicInteger();
+        shell.brokers.onLogRanges = () -> {
+            if (questions.incrementAndGet() == moment.getCurrentRepetition()) {
+                shell.brokers.epochEnds.put(2, 250L);
+                latestTiered(249);
+                shell.logEnd(TOPIC, 7, 250);
+            }
+        };
+
+        repair(" --yes --retire orders");
+
+        assertThat(state(cut)).isEqualTo(SegmentState.COPY_SEGMENT_FINISHED);
+        assertThat(questions).as("the moments that this test must try").hasValueLessThan(moment.getTotalRepetitions());
     }
 
     @Test

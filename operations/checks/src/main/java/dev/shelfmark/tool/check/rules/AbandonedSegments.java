@@ -76,16 +76,19 @@ public final class AbandonedSegments {
      */
     private List<SegmentRecord> suspects(PartitionSnapshot snapshot) {
         LogRange log = snapshot.log();
-        TieredOffsets tiered = snapshot.leaderOffsets();
-        if (log == null || tiered == null || snapshot.rows().isExcerpt()) {
+        if (log == null || snapshot.tiered() == null || snapshot.rows().isExcerpt()) {
             return List.of();
         }
-        long firstUntiered = tiered.latestTiered() < 0 ? log.end() : tiered.latestTiered() + 1;
+        TieredOffsets tiered = snapshot.leaderOffsets();
+        long lastTiered = tiered == null ? -1 : tiered.latestTiered();
+        // A broker that has truncated its log keeps its last tiered offset, which may then lie beyond the end.
+        long firstUntiered = lastTiered < 0 ? log.end() : Math.min(lastTiered + 1, log.end());
         List<SegmentRecord> segments = segmentsOf(snapshot);
         return segments.stream()
                 .filter(LeaderLog.seemsAbandoned(segments.stream(), Map.of())
                         .or(segment -> segment.endOffset() >= firstUntiered
-                                && segment.eventTimestampMs() < began.toEpochMilli()))
+                                && (segment.eventTimestampMs() < began.toEpochMilli()
+                                        || !snapshot.isInFlight(segment))))
                 .toList();
     }
 

@@ -280,7 +280,7 @@ public final class CheckRun {
         PartitionSnapshot snapshot = withEpochEnds(read);
         List<Finding> ofSegments = segmentFindings(snapshot);
         if (ofSegments.stream().anyMatch(finding -> needsCurrentLog(finding, snapshot))) {
-            ofSegments = segmentFindings(reader.withCurrentLog(snapshot));
+            ofSegments = segmentFindings(withEpochEnds(reader.withCurrentLog(snapshot)));
         }
         if (snapshot.rows().isExcerpt() && ofSegments.stream().anyMatch(CheckRun::isLoss)) {
             // Read the whole partition, because the rows outside the excerpt may show that the records have expired, or
