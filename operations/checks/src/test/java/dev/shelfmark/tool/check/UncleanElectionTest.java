@@ -125,7 +125,7 @@ final class UncleanElectionTest extends TieredCluster {
         };
 
         assertThat(repair(" --yes --retire orders").exits(1).err())
-                .contains("no answer from the leader")
+                .contains("no answer from the leader", "some rows of orders stay until their leader answers")
                 .doesNotContain("--age");
 
         assertThat(state(cut)).isEqualTo(SegmentState.COPY_SEGMENT_FINISHED);
@@ -139,6 +139,14 @@ final class UncleanElectionTest extends TieredCluster {
 
         assertThat(state(cut)).isEqualTo(SegmentState.COPY_SEGMENT_FINISHED);
         assertThat(state(abandoned)).isEqualTo(SegmentState.DELETE_SEGMENT_FINISHED);
+    }
+
+    @Test
+    void theSegmentIsStillShownIfTheLogGrowsPastItDuringTheCheck() {
+        latestTiered(-1);
+        shell.brokers.onEpochEnds = () -> shell.logEnd(TOPIC, 7, 700);
+
+        assertOutsideLog("warning", "repair --retire orders");
     }
 
     @Test

@@ -51,7 +51,7 @@ public final class AbandonedSegments {
     public Answer<Map<Integer, Long>> epochEnds(PartitionSnapshot snapshot) {
         List<SegmentRecord> suspects = suspects(snapshot);
         if (suspects.isEmpty()) {
-            return Answer.of(Map.of());
+            return Answer.of(snapshot.epochEnds());
         }
         TopicPartition partition = snapshot.partition().topicPartition();
         // Records that are newer than the shared answer would seem to lie beyond the end of their epoch.

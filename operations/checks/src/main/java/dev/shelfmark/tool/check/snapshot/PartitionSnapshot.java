@@ -176,11 +176,10 @@ public record PartitionSnapshot(
         if (offsets == null) {
             return false;
         }
-        long firstUntiered = offsets.end();
         RecordSet copies = new RecordSet();
         rows.in(COPY_SEGMENT_FINISHED).stream().filter(this::hasIntactObjects).forEach(copies::add);
         return segment.epochRanges().stream()
-                .allMatch(range -> copies.covers(range, goneBefore(), Math.min(cutOf(range.epoch()), firstUntiered)));
+                .allMatch(range -> copies.covers(range, goneBefore(), Math.min(cutOf(range.epoch()), offsets.end())));
     }
 
     /** Returns where the leader has cut an epoch, or {@link Long#MAX_VALUE}. */
