@@ -7,6 +7,7 @@ import java.io.IOException;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -54,6 +55,7 @@ final class RepairTest {
         @ParameterizedTest
         @EnumSource
         @Tag("long-commands")
+        @Timeout(900) // On a busy machine, one kind of commit takes about five minutes.
         void everyPartOfATransactionIsRepaired(Commit kind) throws IOException {
             repairsEveryPartOf(kind);
         }
