@@ -68,8 +68,11 @@ final class LeftOutRecordsBrokerTest {
             FileTrees.copy(cluster.remoteTier(), versions);
 
             returnEmpty(cluster, cluster.broker(2));
+            topic.awaitLeader(0, leader -> leader.id() == 2);
             TwoBrokers.eventually("the segments to be deleted", () -> {
-                assertThat(topic.remoteSegments(0)).isEmpty();
+                assertThat(topic.remoteSegments(0))
+                        .as(() -> String.join("\n", cluster.broker(2).logLines("")))
+                        .isEmpty();
                 assertThat(restore(cluster).exits(1).output()).contains(warning);
             });
             try (Ledger ledger = new Ledger(topic, 0)) {
