@@ -23,6 +23,7 @@ record Explained(List<String> lines) {
     private static final Pattern NAMED = Pattern.compile("(?<!:):([a-zA-Z]+)");
     private static final Pattern BUFFERS = Pattern.compile("Buffers: shared (.*)");
     private static final Pattern COUNT = Pattern.compile("(?:hit|read)=([0-9]+)");
+    private static final Pattern LOOPS = Pattern.compile("loops=([0-9]+)");
 
     /**
      * Runs a statement as a server-side prepared one.
@@ -89,6 +90,15 @@ record Explained(List<String> lines) {
                 .results()
                 .mapToInt(match -> Integer.parseInt(match.group(1)))
                 .sum();
+    }
+
+    /** Returns how often each node of this kind ran. */
+    List<Integer> loopsOf(String node) {
+        return lines.stream()
+                .filter(line -> line.contains(node))
+                .flatMap(line -> LOOPS.matcher(line).results())
+                .map(match -> Integer.parseInt(match.group(1)))
+                .toList();
     }
 
     @Override

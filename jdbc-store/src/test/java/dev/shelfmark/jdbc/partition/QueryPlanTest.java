@@ -433,7 +433,8 @@ final class QueryPlanTest {
                 "0::float8",
                 "limit",
                 "1001::int");
-        assertThat(explained.pages()).as(explained.toString()).isLessThan(200);
+        // Of the partition's 300 groups, 21 hold the page. The number of pages read differs between PostgreSQL's versions.
+        assertThat(explained.loopsOf("Function Scan")).as(explained.toString()).containsOnly(21);
     }
 
     /** A query for one topic reads no other topic's history. It scans the partitions, because topic names have no index. */
