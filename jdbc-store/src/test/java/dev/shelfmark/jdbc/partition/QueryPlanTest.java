@@ -433,7 +433,7 @@ final class QueryPlanTest {
                 "0::float8",
                 "limit",
                 "1001::int");
-        // Of the partition's 300 groups, 21 hold the page. The number of pages read differs between PostgreSQL's versions.
+        // Of the partition's 300 groups, 21 hold the page. A count of buffers would depend on PostgreSQL's version.
         assertThat(explained.loopsOf("Function Scan")).as(explained.toString()).containsOnly(21);
     }
 
