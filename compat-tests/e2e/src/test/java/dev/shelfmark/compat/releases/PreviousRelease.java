@@ -19,9 +19,9 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 /** The plugin and the command of the previous release. They are built from the repository's history once, and kept in {@code target}. */
 final class PreviousRelease {
 
-    static final String VERSION = "0.10.0";
+    static final String VERSION = "0.11.0";
 
-    private static final String COMMIT = "a6b79e2f584b5abd4628d0d97d191ca9195ba471";
+    private static final String COMMIT = "ee56821c203f449e7582b532b1a61fc9fb4c2ebd";
     private static final Path SOURCES = Path.of("target/releases", VERSION).toAbsolutePath();
     private static final Duration BUILD_LIMIT = Duration.ofMinutes(15);
 
