@@ -34,7 +34,6 @@ import dev.shelfmark.tool.support.cluster.CutoverMarker;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.groups.GroupGuard;
 import dev.shelfmark.tool.support.groups.LostRange;
-import dev.shelfmark.tool.support.groups.PassingPlugin;
 import dev.shelfmark.tool.support.groups.SkipOption;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.nio.file.Path;
@@ -382,8 +381,8 @@ public final class MigrateCommand extends ToolCommand {
         List<Coverage.Gap> unpassed =
                 run.acceptedLoss.gaps().stream().filter(gap -> !gap.isPassed()).toList();
         if (unpassed.size() < run.acceptedLoss.gaps().size()) {
-            run.progress.warning(PassingPlugin.NEEDED
-                    + ". Until the cutover, one that reaches such a gap may skip to the end of the log");
+            run.progress.warning("consumers get past a gap between two segments only after the cutover. Until then, a"
+                    + " consumer that reaches such a gap may skip to the end of the log");
         }
         List<LostRange> ranges = Coverage.lostRanges(unpassed, run.kafka);
         GroupGuard guard = new GroupGuard(run.kafka.groups(), skipping, run.progress);

@@ -8,9 +8,9 @@ import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.cluster.Statuses;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
+import dev.shelfmark.tool.support.groups.GroupAdvice;
 import dev.shelfmark.tool.support.groups.GroupGuard;
 import dev.shelfmark.tool.support.groups.LostRange;
-import dev.shelfmark.tool.support.groups.Remedy;
 import dev.shelfmark.tool.support.groups.SkipOption;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import java.util.List;
@@ -66,12 +66,12 @@ record GapGuard(Migration run, SkipOption option) {
 
     /** We move no group. Advising one to read on is safe only where the brokers take it past the gap today. */
     private static LostRange toBePassed(LostRange range, boolean passesNow) {
-        Remedy remedy = switch (range.remedy()) {
-            case UPGRADE -> passesNow ? Remedy.READ_ON : Remedy.FAIL_THERE;
-            case NEXT_UPLOAD -> passesNow ? Remedy.NEXT_UPLOAD : Remedy.FAIL_THERE;
-            case STOP -> Remedy.MOVE_BY_HAND;
-            default -> range.remedy();
+        GroupAdvice advice = switch (range.advice()) {
+            case PASS_WITH_PLUGIN -> passesNow ? GroupAdvice.READ_ON : GroupAdvice.FAIL_THERE;
+            case NEXT_UPLOAD -> passesNow ? GroupAdvice.NEXT_UPLOAD : GroupAdvice.FAIL_THERE;
+            case STOP -> GroupAdvice.MOVE_BY_HAND;
+            default -> range.advice();
         };
-        return new LostRange(range.partition(), range.logStart(), range.end(), range.end(), remedy);
+        return new LostRange(range.partition(), range.logStart(), range.end(), range.end(), advice);
     }
 }

@@ -339,7 +339,7 @@ final class UntidyHistoryTest extends TieredCluster {
         assertThat(migrate(accept).exits(1).err()).contains("Wait for the partition's next upload");
 
         tier(200, 299);
-        assertThat(migrate(accept).exits(0).warnings()).anyMatch(line -> line.contains("the plugin 0.11.0 or newer"));
+        assertThat(migrate(accept).exits(0).warnings()).anyMatch(line -> line.contains("only after the cutover"));
     }
 
     @Test

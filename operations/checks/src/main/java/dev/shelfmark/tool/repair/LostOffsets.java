@@ -3,7 +3,6 @@ package dev.shelfmark.tool.repair;
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
-import dev.shelfmark.audit.status.ClusterStatus;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.tool.check.CheckSession;
@@ -20,10 +19,9 @@ import dev.shelfmark.tool.check.snapshot.CatalogueMode;
 import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.cluster.Coverage.Position;
 import dev.shelfmark.tool.support.cluster.Statuses;
+import dev.shelfmark.tool.support.groups.GroupAdvice;
 import dev.shelfmark.tool.support.groups.GroupGuard;
 import dev.shelfmark.tool.support.groups.LostRange;
-import dev.shelfmark.tool.support.groups.PassingPlugin;
-import dev.shelfmark.tool.support.groups.Remedy;
 import dev.shelfmark.tool.support.groups.SkipOption;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.util.ArrayList;
@@ -84,9 +82,6 @@ final class LostOffsets {
                 }
             }
         }
-        if (!checker.isInUse() && paused.stream().anyMatch(Coverage.Gap::isPassed)) {
-            session.progress().warning(PassingPlugin.NEEDED);
-        }
     }
 
     /** Says what would be given up, and fails if a group would skip intact records. */
@@ -131,22 +126,20 @@ final class LostOffsets {
 
     /** Returns the ranges of the gaps that some running broker would not take consumers past. */
     private List<LostRange> unpassed(List<Coverage.Gap> gaps) {
-        boolean allPass = gaps.stream().anyMatch(Coverage.Gap::isPassed) && allBrokersPass(checker.readStatus());
+        boolean allPass = gaps.stream().anyMatch(Coverage.Gap::isPassed) && allBrokersPass();
         Map<Boolean, List<Coverage.Gap>> byPause = gaps.stream()
                 .filter(gap -> !(allPass && gap.isPassed()))
                 .collect(Collectors.partitioningBy(this::isPaused));
         List<LostRange> ranges = new ArrayList<>();
         byPause.forEach((isPaused, some) -> Coverage.lostRanges(some, brokers())
-                .forEach(range ->
-                        ranges.add(isPaused && range.remedy() != Remedy.UPGRADE ? range.whilePaused() : range)));
+                .forEach(range -> ranges.add(
+                        isPaused && range.advice() != GroupAdvice.PASS_WITH_PLUGIN ? range.whilePaused() : range)));
         return ranges;
     }
 
-    /** A broker that refuses the catalogue writes no heartbeat, so a recovery would wait for its version for ever. */
-    private boolean allBrokersPass(ClusterStatus status) {
-        return checker.isInUse()
-                ? Statuses.allPassGaps(status, brokers())
-                : status.runningBrokers().stream().allMatch(beat -> PassingPlugin.includes(beat.version()));
+    /** A broker that refuses the catalogue writes no heartbeat, so a recovery would wait for one for ever. */
+    private boolean allBrokersPass() {
+        return !checker.isInUse() || Statuses.allPassGaps(checker.readStatus(), brokers());
     }
 
     /** Whether a change must be left to another run, because its segment went missing after {@link #examine}. */

@@ -254,9 +254,6 @@ public abstract class TieredCluster {
         shell.store().putBrokerRecord(Shell.CLUSTER, new BrokerRecord(1, 0, regression));
     }
 
-    /** The version of the plugin in later heartbeats. */
-    protected String plugin = "1.0";
-
     protected void heartbeat(int broker, long revision) {
         heartbeat(broker, revision, Shell.NOW);
     }
@@ -273,7 +270,7 @@ public abstract class TieredCluster {
                         "a start",
                         1,
                         BrokerHeartbeat.Mode.CATALOGUE,
-                        plugin,
+                        "1.0",
                         state(),
                         revision,
                         Duration.ofSeconds(30),

@@ -9,7 +9,6 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.check.TieredCluster;
-import dev.shelfmark.tool.support.groups.PassingPlugin;
 import dev.shelfmark.tool.support.kafka.FetchProbe;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.MemoryGroups;
@@ -31,6 +30,7 @@ final class GroupsFirstTest extends TieredCluster {
 
     private static final TopicPartition PARTITION = new TopicPartition(TOPIC, 7);
     private static final String RETIRE = " --retire orders --yes";
+    private static final String NEEDS_HEARTBEATS = "shows a current heartbeat of every running broker";
 
     private final MemoryGroups groups = shell.brokers.groups;
     private final SegmentRecord lost = segment(100, 199);
@@ -74,29 +74,22 @@ final class GroupsFirstTest extends TieredCluster {
         assertThat(check.out()).as("one row, without a command").matches("[^\n]*\nGAP,[^\n]*,100,199,[^\n]*,\\s*");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aRunningBrokerWithAnOlderOrUnknownPluginKeepsTheGuard(boolean hasHeartbeat) {
+    @Test
+    void aRunningBrokerWithoutAHeartbeatKeepsTheGuard() {
         row(lost);
         runs(1);
         shell.brokers.registered = Map.of(1, true, 2, true, 3, false);
-        plugin = "0.10.0";
-        heartbeat(3, 1);
-        if (hasHeartbeat) {
-            runs(2);
-        }
         groups.commit("nightly", PARTITION, 0);
 
-        assertThat(repair(RETIRE).exits(1).err()).contains("Upgrade the plugin on all brokers to 0.11.0");
+        assertThat(repair(RETIRE).exits(1).err()).contains(NEEDS_HEARTBEATS);
         assertThat(state(lost)).isEqualTo(COPY_SEGMENT_FINISHED);
 
-        plugin = "0.11.0";
         runs(2);
         repair(RETIRE).exits(0);
     }
 
     @Test
-    void withAnOlderPluginTheSameCommandMovesAnAcceptedGroupOnceItHasReachedTheGap() {
+    void withoutHeartbeatsTheSameCommandMovesAnAcceptedGroupOnceItHasReachedTheGap() {
         row(upload(lost, "indexes", "rsm-manifest"));
         groups.commit("nightly", PARTITION, 0);
 
@@ -174,7 +167,7 @@ final class GroupsFirstTest extends TieredCluster {
         shell.brokers.fetchResults = offset -> FetchProbe.Result.SERVED;
         assertThat(repair(RETIRE).exits(1).err()).contains("still serves orders-7 (offsets 250 to " + last + ")");
         shell.brokers.fetchResults = offset -> FetchProbe.Result.OUT_OF_RANGE;
-        assertThat(repair(RETIRE).exits(1).err()).contains("Upgrade the plugin");
+        assertThat(repair(RETIRE).exits(1).err()).contains(NEEDS_HEARTBEATS);
         assertThat(state(missing)).isEqualTo(COPY_SEGMENT_FINISHED);
 
         runs(1);
@@ -249,19 +242,18 @@ final class GroupsFirstTest extends TieredCluster {
         assertThat(state()).isEqualTo(ClusterState.READY);
     }
 
-    /** A broker that refuses the catalogue writes no heartbeat, and a backup's heartbeats may be from before an upgrade. */
+    /** A broker that refuses the catalogue writes no heartbeat, and a backup's heartbeats are old. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aRecoveryThatCannotKnowThePluginsVersionSaysWhichIsNeeded(boolean isFromBackup) {
+    void aRecoveryDoesNotWaitForHeartbeats(boolean isFromBackup) {
         if (isFromBackup) {
-            plugin = "0.10.0";
             heartbeat(1, 1, MONTH_AGO);
         }
         brokerRefuses();
         groups.commit("nightly", PARTITION, 0);
 
-        assertThat(repair(LOSE).exits(0).err()).contains(PassingPlugin.NEEDED);
-        assertThat(repair(" --yes" + LOSE).exits(0).err()).contains(PassingPlugin.NEEDED, "is ready");
+        repair(LOSE).exits(0);
+        assertThat(repair(" --yes" + LOSE).exits(0).err()).contains("is ready");
 
         assertThat(groups.offset("nightly", PARTITION)).isZero();
     }
@@ -350,16 +342,13 @@ final class GroupsFirstTest extends TieredCluster {
         assertThat(groups.offset("billing", PARTITION)).isEqualTo(100);
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"THE_PARTITION", "THE_CLUSTER"})
-    void withAnOlderPluginARecoveryResumesOnlyWithTheAcceptedGroups(Paused paused) {
-        makeTheRepairPause(paused);
-        plugin = "0.10.0";
-        runs(1);
+    @Test
+    void withoutHeartbeatsAQuarantineEndsOnlyWithTheAcceptedGroups() {
+        makeTheRepairPause(Paused.THE_PARTITION);
         groups.commit("nightly", PARTITION, 0);
         groups.commit("billing", PARTITION, 100);
 
-        assertThat(withoutPausing(() -> repair(" --yes" + LOSE)).exits(1).err()).contains("Upgrade the plugin");
+        assertThat(withoutPausing(() -> repair(" --yes" + LOSE)).exits(1).err()).contains(NEEDS_HEARTBEATS);
 
         repair(" --yes" + LOSE + " --accept-skipping nightly").exits(0);
         assertThat(state()).isEqualTo(ClusterState.READY);
@@ -370,7 +359,7 @@ final class GroupsFirstTest extends TieredCluster {
     void aPausedLeaderNeedNotConfirmAndNoGroupIsMovedUnlessTheRecoverySucceeds() {
         row(lost);
         makeTheRepairPause(Paused.THE_CLUSTER);
-        plugin = "0.10.0";
+        shell.brokers.logRanges.put(PARTITION, new LogRange(100, 2, 300));
         runs(1);
         shell.brokers.fetchResults = offset -> FetchProbe.Result.UNKNOWN;
         groups.commit("billing", PARTITION, 100);

@@ -3,7 +3,6 @@ package dev.shelfmark.tool.check.finding;
 import dev.shelfmark.audit.status.NextSteps;
 import dev.shelfmark.tool.support.cluster.ClusterIdentity;
 import dev.shelfmark.tool.support.cluster.StaleOffsets;
-import dev.shelfmark.tool.support.groups.PassingPlugin;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -81,7 +80,7 @@ public enum FindingType {
                     + " avoid leader changes. Then follow"
                     + " docs/guides/repair.md#save-records-that-only-the-brokers-have."),
     GAP(
-            "Some tiered offsets are not in any readable segment. The plugin (" + PassingPlugin.VERSION + " or newer)"
+            "Some tiered offsets are not in any readable segment. The plugin"
                     + " takes consumers past a gap between two segments. If the gap is at either end of the tiered"
                     + " log, Kafka may drop those offsets permanently at the next leader change.",
             "Run 'shelfmark check' with --bucket to look for the objects. If they exist, follow"

@@ -8,7 +8,6 @@ import dev.shelfmark.tool.restore.files.SettingsBackup;
 import dev.shelfmark.tool.storage.reader.OffsetRange;
 import dev.shelfmark.tool.support.cli.CommandKeys;
 import dev.shelfmark.tool.support.failure.CommandException;
-import dev.shelfmark.tool.support.groups.PassingPlugin;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -247,10 +246,6 @@ final class Planner {
         }
         if (choices.acceptGaps) {
             later.forEach(offsets -> remarks.note("given up after the first segment", offsets));
-            rows.stream()
-                    .filter(row -> !row.lost().gaps().isEmpty())
-                    .forEach(row -> remarks.note(
-                            PassingPlugin.NEEDED, row.partition().name().toString()));
         } else {
             remarks.stop(
                     "No segment holds these tiered records",

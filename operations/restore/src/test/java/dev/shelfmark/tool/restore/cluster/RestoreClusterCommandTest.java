@@ -443,14 +443,14 @@ class RestoreClusterCommandTest {
     }
 
     @Test
-    void groupsBeforeAGapNeedOnlyThePluginThatPassesIt() {
+    void groupsBeforeAGapDoNotStopThePlan() {
         tier(Shell.CLUSTER, "orders", 200);
         groups.put("slow", List.of(new SettingsBackup.Position("orders", 0, 99, -1, "")));
         groups.put("waiting", List.of(new SettingsBackup.Position("orders", 0, 100, -1, "")));
 
         assertThat(followTheLastLine("--accept-gaps", "orders-0 (offsets 100 to 199)", backupOfPayments())
                         .err())
-                .contains("with the plugin 0.11.0 or newer: orders-0");
+                .contains("given up after the first segment: orders-0 (offsets 100 to 199)");
     }
 
     @Test

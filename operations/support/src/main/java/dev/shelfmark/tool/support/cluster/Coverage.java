@@ -12,8 +12,8 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.groups.GroupAdvice;
 import dev.shelfmark.tool.support.groups.LostRange;
-import dev.shelfmark.tool.support.groups.Remedy;
 import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.Leaders;
@@ -125,10 +125,15 @@ public final class Coverage {
             LogRange log = logs.get(partition);
             if (log != null) {
                 // An upload does not help a gap whose later offsets count as tiered, but are only on the leader's disk.
-                Remedy ifLast = onDisk.contains(gap.partition()) ? Remedy.FAIL_THERE : Remedy.NEXT_UPLOAD;
-                Remedy atAnEnd = gap.start() <= log.start() ? Remedy.STOP : ifLast;
+                GroupAdvice ifLast =
+                        onDisk.contains(gap.partition()) ? GroupAdvice.FAIL_THERE : GroupAdvice.NEXT_UPLOAD;
+                GroupAdvice atAnEnd = gap.start() <= log.start() ? GroupAdvice.STOP : ifLast;
                 LostRange range = new LostRange(
-                        partition, log.start(), gap.start(), gap.end(), gap.isPassed() ? Remedy.UPGRADE : atAnEnd);
+                        partition,
+                        log.start(),
+                        gap.start(),
+                        gap.end(),
+                        gap.isPassed() ? GroupAdvice.PASS_WITH_PLUGIN : atAnEnd);
                 ranges.add(gap.position() == Position.LOCAL ? range.asReadable() : range);
             }
         }

@@ -7,7 +7,6 @@ import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.failure.CommandException;
-import dev.shelfmark.tool.support.groups.PassingPlugin;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,13 +34,13 @@ public final class Statuses {
         return brokers == null ? stored : withKafka(stored, brokers);
     }
 
-    /** Whether every running broker is known to have a plugin that takes consumers past a gap between two segments. */
+    /**
+     * Whether a heartbeat shows that every running broker has the plugin, which takes consumers past a gap between two
+     * segments. Kafka's own manager does not.
+     */
     public static boolean allPassGaps(ClusterStatus status, Brokers brokers) {
         return status.whyHeartbeatsAreUnknown().isEmpty()
-                && brokersWithout(
-                                brokers.activeBrokers(),
-                                status.runningBrokers(),
-                                beat -> PassingPlugin.includes(beat.version()))
+                && brokersWithout(brokers.activeBrokers(), status.runningBrokers(), any -> true)
                         .isEmpty();
     }
 

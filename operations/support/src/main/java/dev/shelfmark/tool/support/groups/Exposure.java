@@ -76,22 +76,22 @@ record Exposure(Group group, TopicPartition partition, long offset, long resumes
         return isMovable() && next().isEmpty();
     }
 
-    Remedy remedy() {
-        Remedy remedy = remedyForConsumers();
-        return remedy == Remedy.FAIL_THERE && group.isShareGroup() ? Remedy.WAIT_THERE : remedy;
+    GroupAdvice advice() {
+        GroupAdvice advice = adviceForConsumers();
+        return advice == GroupAdvice.FAIL_THERE && group.isShareGroup() ? GroupAdvice.WAIT_THERE : advice;
     }
 
-    private Remedy remedyForConsumers() {
-        Remedy own = ahead.get(0).remedy();
-        if (resumesAt == offset || own == Remedy.UPGRADE || own == Remedy.NEXT_UPLOAD) {
+    private GroupAdvice adviceForConsumers() {
+        GroupAdvice own = ahead.get(0).advice();
+        if (resumesAt == offset || own == GroupAdvice.PASS_WITH_PLUGIN || own == GroupAdvice.NEXT_UPLOAD) {
             return own;
         }
         if (group.hasMembers()) {
-            return Remedy.STOP;
+            return GroupAdvice.STOP;
         }
         // If a move should have been enough, it has not lasted, because a consumer runs without being a member.
-        Remedy afterTheMove = next().map(LostRange::remedy).orElse(Remedy.STOP);
-        return afterTheMove == Remedy.READ_ON ? Remedy.MOVE_FIRST : afterTheMove;
+        GroupAdvice afterTheMove = next().map(LostRange::advice).orElse(GroupAdvice.STOP);
+        return afterTheMove == GroupAdvice.READ_ON ? GroupAdvice.MOVE_FIRST : afterTheMove;
     }
 
     /** Says where the group is, and what lies before it. */
@@ -110,7 +110,7 @@ record Exposure(Group group, TopicPartition partition, long offset, long resumes
         if (!range.isReadable()) {
             return ", and would reach a gap at offset " + range.start();
         }
-        return switch (range.remedy()) {
+        return switch (range.advice()) {
             case READ_ON -> ", and must read up to offset " + range.end();
             case MOVE_BY_HAND -> ", and must be reset to offset " + range.end();
             default -> ", before a gap that ends at offset " + range.end();

@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
  * 200 or more   has passed them    nothing
  * 100 to 199    is stopped         it is moved to 200
  * 100 to 199    is running         refused, until the operator has stopped it
- * below 100     is further back    refused, with the range's {@link Remedy}
+ * below 100     is further back    refused, with the range's {@link GroupAdvice}
  * </pre>
  */
 public record GroupGuard(Groups groups, SkipOption option, Messages messages) {
@@ -140,10 +140,10 @@ public record GroupGuard(Groups groups, SkipOption option, Messages messages) {
             steps.add("Give this login Describe and Read on the groups " + Formats.some(unseen) + ". " + Acls.ADVICE
                     + ".");
         }
-        Map<Remedy, Set<String>> byRemedy = new EnumMap<>(Remedy.class);
-        atRisk.forEach(exposure -> byRemedy.computeIfAbsent(exposure.remedy(), unused -> new TreeSet<>())
+        Map<GroupAdvice, Set<String>> byAdvice = new EnumMap<>(GroupAdvice.class);
+        atRisk.forEach(exposure -> byAdvice.computeIfAbsent(exposure.advice(), unused -> new TreeSet<>())
                 .add(exposure.group().id()));
-        byRemedy.forEach((remedy, ids) -> steps.add(remedy.stepFor(Formats.some(ids))));
+        byAdvice.forEach((advice, ids) -> steps.add(advice.stepFor(Formats.some(ids))));
         steps.replaceAll(EscapingWriter::oneLine);
         return steps;
     }

@@ -7,23 +7,23 @@ import org.apache.kafka.common.TopicPartition;
  * every range, it excludes its end.
  *
  * @param logStart the partition's log start offset now. A group below it is reset whatever the command does
- * @param remedy what helps a group that the command cannot move past the range
+ * @param advice what helps a group that the command cannot move past the range
  */
-public record LostRange(TopicPartition partition, long logStart, long start, long end, Remedy remedy) {
+public record LostRange(TopicPartition partition, long logStart, long start, long end, GroupAdvice advice) {
 
     /** The log start offset is going to move, for example because retention resumes. */
     public static LostRange ofBeginning(TopicPartition partition, long logStart, long newLogStart) {
-        return new LostRange(partition, logStart, logStart, newLogStart, Remedy.STOP);
+        return new LostRange(partition, logStart, logStart, newLogStart, GroupAdvice.STOP);
     }
 
     /** Groups can still read past this range, but not for long. They must do so themselves, so none is moved. */
     public LostRange asReadable() {
-        return new LostRange(partition, logStart, end, end, Remedy.READ_ON);
+        return new LostRange(partition, logStart, end, end, GroupAdvice.READ_ON);
     }
 
     /** While tiered storage is paused, no group can read on, and no segment is uploaded. */
     public LostRange whilePaused() {
-        return new LostRange(partition, logStart, start, end, Remedy.FAIL_THERE);
+        return new LostRange(partition, logStart, start, end, GroupAdvice.FAIL_THERE);
     }
 
     boolean isReadable() {

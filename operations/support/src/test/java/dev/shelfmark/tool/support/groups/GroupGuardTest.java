@@ -12,8 +12,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 final class GroupGuardTest {
@@ -35,7 +33,7 @@ final class GroupGuardTest {
     }
 
     private static LostRange lost(long start, long end) {
-        return new LostRange(ORDERS, 10, start, end, Remedy.FAIL_THERE);
+        return new LostRange(ORDERS, 10, start, end, GroupAdvice.FAIL_THERE);
     }
 
     private void isRefused(String advice, String... options) {
@@ -149,19 +147,6 @@ final class GroupGuardTest {
 
         groups.commit("billing", ORDERS, 400);
         assertThat(giveUp()).isTrue();
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "0.10.0,false",
-        "0.9.12,false",
-        "(unpackaged build),false",
-        "0.11.0,true",
-        "0.12.1-SNAPSHOT,true",
-        "1.0,true"
-    })
-    void onlyAReleaseThatIsKnownToPassGapsCounts(String version, boolean passes) {
-        assertThat(PassingPlugin.includes(version)).isEqualTo(passes);
     }
 
     @Test

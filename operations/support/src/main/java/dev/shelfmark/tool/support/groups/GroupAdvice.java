@@ -1,9 +1,10 @@
 package dev.shelfmark.tool.support.groups;
 
 /** What the operator can do for groups that could skip intact records. A refusal lists the steps in this order. */
-public enum Remedy {
-    UPGRADE("Upgrade the plugin on all brokers to " + PassingPlugin.VERSION + " or newer, which takes %s past a gap"
-            + " between two segments"),
+public enum GroupAdvice {
+    /** The gap lies between two segments, so a group needs nothing but brokers that answer from the catalogue. */
+    PASS_WITH_PLUGIN("Make sure that 'shelfmark state' shows a current heartbeat of every running broker, because only"
+            + " the plugin takes %s past a gap between two segments"),
     NEXT_UPLOAD("Wait for the partition's next upload, or force one, because the brokers take %s past a gap once a"
             + " segment follows it (docs/guides/repair.md#if-the-first-or-last-segment-is-lost)"),
     STOP("Stop %s now. A consumer that waits for a lost segment also floods the leader's log"),
@@ -18,7 +19,7 @@ public enum Remedy {
 
     private final String step;
 
-    Remedy(String step) {
+    GroupAdvice(String step) {
         this.step = step;
     }
 
