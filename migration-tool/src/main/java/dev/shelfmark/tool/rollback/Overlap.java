@@ -1,9 +1,9 @@
 package dev.shelfmark.tool.rollback;
 
 import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.tool.check.snapshot.RecordSet;
 import dev.shelfmark.tool.support.log.CountedLog;
 import dev.shelfmark.tool.support.log.LeaderLog;
+import dev.shelfmark.tool.support.log.RecordSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;

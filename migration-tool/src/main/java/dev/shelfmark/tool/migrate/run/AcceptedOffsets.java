@@ -3,7 +3,7 @@ package dev.shelfmark.tool.migrate.run;
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
-import dev.shelfmark.tool.support.cluster.Coverage;
+import dev.shelfmark.tool.support.log.Coverage;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,8 +2,8 @@ package dev.shelfmark.tool.inspect;
 
 import dev.shelfmark.audit.Change;
 import dev.shelfmark.audit.Segment;
-import dev.shelfmark.tool.support.cluster.Actor;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
+import dev.shelfmark.tool.support.log.Actor;
 import dev.shelfmark.tool.support.log.RetentionLimits;
 import java.time.Instant;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package dev.shelfmark.tool.repair;
 
 import dev.shelfmark.tool.support.cluster.ClusterIdentity;
-import dev.shelfmark.tool.support.cluster.Coverage;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.FetchProbe;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
+import dev.shelfmark.tool.support.log.Coverage;
 import java.util.List;
 import java.util.stream.LongStream;
 

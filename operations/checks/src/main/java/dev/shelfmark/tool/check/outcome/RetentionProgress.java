@@ -3,9 +3,9 @@ package dev.shelfmark.tool.check.outcome;
 import static dev.shelfmark.tool.support.log.CountedLog.bytesOf;
 
 import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.tool.support.cluster.Actor;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
+import dev.shelfmark.tool.support.log.Actor;
 import dev.shelfmark.tool.support.log.CountedLog;
 import dev.shelfmark.tool.support.log.RetentionLimits;
 import java.time.Duration;

@@ -2,6 +2,7 @@ package dev.shelfmark.tool.check.snapshot;
 
 import com.google.common.base.Suppliers;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.tool.support.log.RecordSet;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

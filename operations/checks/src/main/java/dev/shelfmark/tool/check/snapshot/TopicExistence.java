@@ -1,7 +1,7 @@
 package dev.shelfmark.tool.check.snapshot;
 
 import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.tool.support.cluster.Actor;
+import dev.shelfmark.tool.support.log.Actor;
 import java.time.Instant;
 
 /** Whether a topic exists, and whether it belongs to this cluster. */

@@ -23,7 +23,7 @@ import dev.shelfmark.tool.restore.files.JsonFile;
 import dev.shelfmark.tool.restore.files.Plan;
 import dev.shelfmark.tool.restore.files.SettingsBackup;
 import dev.shelfmark.tool.support.cli.ResultFile;
-import dev.shelfmark.tool.support.cluster.Actor;
+import dev.shelfmark.tool.support.log.Actor;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;

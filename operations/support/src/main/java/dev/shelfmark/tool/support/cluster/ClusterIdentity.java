@@ -16,6 +16,7 @@ import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
+import dev.shelfmark.tool.support.log.Coverage;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;

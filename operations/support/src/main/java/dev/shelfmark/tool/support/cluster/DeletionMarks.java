@@ -10,6 +10,7 @@ import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreException;
+import dev.shelfmark.tool.support.log.Actor;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;

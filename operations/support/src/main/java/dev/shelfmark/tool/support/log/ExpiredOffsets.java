@@ -1,4 +1,4 @@
-package dev.shelfmark.tool.support.cluster;
+package dev.shelfmark.tool.support.log;
 
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 
@@ -13,9 +13,6 @@ import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
-import dev.shelfmark.tool.support.log.CountedLog;
-import dev.shelfmark.tool.support.log.LeaderLog;
-import dev.shelfmark.tool.support.log.RetentionLimits;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;

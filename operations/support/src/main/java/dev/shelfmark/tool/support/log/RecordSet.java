@@ -1,4 +1,4 @@
-package dev.shelfmark.tool.check.snapshot;
+package dev.shelfmark.tool.support.log;
 
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
@@ -26,7 +26,7 @@ public final class RecordSet {
     }
 
     /** Whether the set has those records of a range that lie from one offset up to, but without, another. */
-    boolean covers(EpochRange range, long from, long to) {
+    public boolean covers(EpochRange range, long from, long to) {
         long first = Math.max(from, range.start());
         long end = Math.min(to, range.endExclusive());
         return first >= end || held(range).encloses(Range.closedOpen(first, end));

@@ -1,4 +1,4 @@
-package dev.shelfmark.tool.support.cluster;
+package dev.shelfmark.tool.support.log;
 
 /** Ids that stand in for a broker's id when a change was not made by a broker. */
 public final class Actor {
