@@ -101,8 +101,7 @@ public final class RollbackCommand extends ToolCommand {
                         .ifPresent(this::useExpectedPartitions);
             }
             bucket.checkingBrokersFile(TrustedFiles.of(context())::requireForBucket);
-            LossCheck losses =
-                    new LossCheck(run, Optional.of(bucket).filter(BucketOptions::given), acceptsLoss, skipping);
+            LossCheck losses = new LossCheck(run, namedBucket(), acceptsLoss, skipping);
             if (options.dryRun) {
                 exitWith(CheckResult.print(findObstacles(run, losses), run, out()));
                 return;
@@ -201,23 +200,20 @@ public final class RollbackCommand extends ToolCommand {
         }
         Switchover switchover = new Switchover(run, Switchover.Route.TO_THE_TOPIC, new ReplicaGuard(run));
         switchover.awaitBrokers();
-        boolean hasRetired = retirement.apply();
+        retirement.apply();
         Rollback work = Rollback.prepare(run, losses);
         // If we had to wait, export the latest changes now, to keep the pause short.
         if (switchover.awaitBrokers()) {
             work.catchUp();
         }
-        if (options.yes && hasRetired) {
+        if (!options.yes) {
             progress()
-                    .note("the objects of the retired rows stay in the bucket (docs/guides/rollback.md#second-copies)");
-        } else if (!options.yes) {
-            progress()
-                    .note(
-                            "Kafka never deletes the objects of retired rows, and 'shelfmark clean' cannot do so after the"
-                                    + " rollback. To leave none behind, stop here, run 'shelfmark clean', and then roll back");
+                    .note("after the rollback, 'shelfmark clean' can delete only the objects of retired rows, so run it"
+                            + " first if 'shelfmark check' shows other objects that you want to delete");
         }
         if (switchover.moveWhenAllowed(work)) {
             switchover.confirm();
+            reportLeftovers(run);
             requireWholeReplicas(run);
             progress().next(NEXT);
         }
@@ -269,12 +265,24 @@ public final class RollbackCommand extends ToolCommand {
                     .awaitRunning(Deadline.in(run.options.deadline().multipliedBy(2)));
         }
         progress().line(state + ": the topic is the source of truth");
+        if (run.state.record().state() == ClusterState.BRIDGED) {
+            reportLeftovers(run);
+        }
         try (TopicCopy topic = topicCopyOpener().copyMetadataTopic(run.kafka, progress())) {
             losses.require(losses.beforeRemoval(topic));
             requireWholeReplicas(run);
             losses.gaps().requirePassedIn(topic);
         }
         progress().next(NEXT);
+    }
+
+    private Optional<BucketOptions> namedBucket() {
+        return Optional.of(bucket).filter(BucketOptions::given);
+    }
+
+    private void reportLeftovers(Migration run) {
+        run.cancellation.removeDeadline();
+        new Leftovers(run, namedBucket()).report();
     }
 
     /** A late replica does not hold up the switch, because the plugin protects its records on either side. */

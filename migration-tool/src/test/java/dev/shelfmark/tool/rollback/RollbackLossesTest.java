@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.rollback;
 
-import static dev.shelfmark.tool.AuditFixture.finished;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.kafka.KafkaMapping;
@@ -13,120 +12,34 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
-import dev.shelfmark.tool.check.AivenObjects;
-import dev.shelfmark.tool.migrate.MigratingCluster;
 import dev.shelfmark.tool.migrate.brokerfile.TrustedFilesTest;
 import dev.shelfmark.tool.migrate.importer.EventDecoder;
-import dev.shelfmark.tool.support.kafka.MemoryBrokers;
-import dev.shelfmark.tool.support.kafka.PartitionLog;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.metadata.storage.KafkaCache;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A rollback hands Kafka's own manager nothing that makes it lose records. A record takes ten bytes. */
-class RollbackLossesTest extends MigratingCluster {
+/** A rollback hands Kafka's own manager nothing that makes it lose records. */
+class RollbackLossesTest extends MigratedOrders {
     private static final String EMERGENCY = "--accept-data-loss";
     private static final String GAP = "--accept-missing-offsets=10";
     private static final Pattern LIMIT =
             Pattern.compile("kafka-configs.sh .* --alter --topic orders --add-config retention.bytes=(\\d+)");
 
-    private final Path bucket;
-    private final AuditFixture rows;
-    private final TopicIdPartition orders;
-
     RollbackLossesTest(@TempDir Path directory) throws IOException {
         super(directory);
-        migrate().exits(0);
-        bucket = Files.createDirectory(directory.resolve("bucket"));
-        rows = AuditFixture.of(shell.store(), "orders", 0);
-        orders = new TopicIdPartition(KafkaMapping.uuid(rows.key().topicId()), 0, "orders");
-        limit(-1);
-    }
-
-    private void nameTheBucket() throws IOException {
-        shell.configure("bucket=" + bucket);
-    }
-
-    /** The leader has 50 bytes on its disk, beyond all segments. */
-    private void limit(long bytes) {
-        limit(bytes, 50);
-    }
-
-    private void limit(long bytes, long onDisk) {
-        var topic = MemoryBrokers.tiered("orders", "retention.bytes=" + bytes, "segment.bytes=100");
-        shell.brokers.topics.put(orders.topicId(), topic);
-        shell.brokers.logs.put(
-                orders,
-                new PartitionLog(
-                        orders.topicPartition(),
-                        topic,
-                        1,
-                        0,
-                        900,
-                        905,
-                        905,
-                        onDisk < 0 ? OptionalLong.empty() : OptionalLong.of(onDisk),
-                        OptionalLong.of(-1)));
-    }
-
-    private SegmentRecord tier(long start, long end) {
-        return tier(finished(0, start, end));
-    }
-
-    private SegmentRecord tier(long start, long end, Map<Integer, Long> epochs) {
-        return tier(AuditFixture.segment(SegmentState.COPY_SEGMENT_FINISHED, start, end, epochs, Duration.ofDays(30)));
-    }
-
-    private SegmentRecord tier(SegmentRecord unsized) {
-        int bytes = 10 * (int) (unsized.endOffset() - unsized.startOffset() + 1);
-        SegmentRecord segment = unsized.toBuilder().sizeInBytes(bytes).build();
-        rows.put(segment);
-        try {
-            Files.createDirectories(object(segment, "log").getParent());
-            Files.write(object(segment, "log"), new byte[bytes]);
-            Files.write(object(segment, "indexes"), new byte[300]);
-            Files.write(
-                    object(segment, "rsm-manifest"),
-                    AivenObjects.manifest("orders", rows.key().topicId(), 0, segment, true, bytes));
-            for (String file : List.of("log", "indexes", "rsm-manifest")) {
-                Files.setLastModifiedTime(object(segment, file), FileTime.fromMillis(segment.eventTimestampMs()));
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return segment;
-    }
-
-    private Path object(SegmentRecord segment, String file) {
-        return bucket.resolve(AivenObjects.key("orders", rows.key().topicId(), 0, segment, file));
-    }
-
-    /** Leaders with small and large segments have taken turns. Returns the segments that hold each record once. */
-    private List<SegmentRecord> tierWithSecondCopies() {
-        tier(0, 9);
-        tier(10, 19);
-        SegmentRecord first = tier(0, 24);
-        tier(20, 29);
-        tier(30, 39);
-        return List.of(first, tier(25, 49));
     }
 
     private KafkaCache kafkasCache() {
@@ -177,7 +90,7 @@ class RollbackLossesTest extends MigratingCluster {
         List<SegmentRecord> kept = tierWithSecondCopies();
         limit(560);
 
-        assertThat(rollback().exits(0).err()).contains("retired 4 second copies (400 B)", "stay in the bucket");
+        assertThat(rollback().exits(0).err()).contains("retired 4 second copies (400 B)");
 
         assertKafkaHasOnly(kept);
         KafkaCache cache = kafkasCache();
@@ -322,34 +235,6 @@ class RollbackLossesTest extends MigratingCluster {
         rollback("--bucket", bucket.toString()).exits(0);
 
         assertKafkaHasOnly(kept);
-    }
-
-    @Test
-    void theRehearsalAndThePromptAdviseTheOrderThatLeavesNoRetiredObject() throws IOException {
-        nameTheBucket();
-        List<SegmentRecord> kept = tierWithSecondCopies();
-        // The restart that precedes a rollback makes new leaders upload second copies.
-        tier(AuditFixture.segment(SegmentState.COPY_SEGMENT_FINISHED, 40, 49, Map.of(0, 40L), Duration.ofMinutes(5)));
-
-        assertThat(rollback("--prepare-only").exits(0).nextSteps())
-                .singleElement()
-                .asString()
-                .containsSubsequence("'shelfmark clean'", "'shelfmark rollback --yes'");
-        shell.typed = "no";
-        assertThat(rollback().exits(1).err()).containsSubsequence("'shelfmark clean'", "Type 'yes'");
-        shell.typed = null;
-
-        // Without a locale, the names of the other topics cannot be those of folders.
-        String clean = "clean --topic orders --bootstrap-server broker:9092 --plan " + bucket.resolveSibling("plan");
-        shell.runConfigured(clean).exits(0);
-        shell.runConfigured(clean + " --yes").exits(0);
-        rollback().exits(0);
-
-        assertKafkaHasOnly(kept);
-        try (Stream<Path> objects = Files.list(object(kept.get(0), "log").getParent())) {
-            assertThat(objects.filter(path -> path.toString().endsWith(".log")))
-                    .containsExactlyInAnyOrder(object(kept.get(0), "log"), object(kept.get(1), "log"));
-        }
     }
 
     /** The plugin counts both of these segments too, so Kafka's own manager changes nothing. */

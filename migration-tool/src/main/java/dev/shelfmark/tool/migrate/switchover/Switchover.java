@@ -148,7 +148,7 @@ public record Switchover(Migration run, Route route, BrokerAcknowledgements brok
      */
     public boolean moveWhenAllowed(Work work) {
         String notYet = "the cluster is still " + StateMeaning.name(route.from()) + "; to " + route.step() + ", run "
-                + (route.to() == ClusterState.BRIDGED ? "'shelfmark clean' if rows were retired, and then '" : "'")
+                + (route.to() == ClusterState.BRIDGED ? "'shelfmark clean' to delete any orphans, and then '" : "'")
                 + route.command() + " --yes'";
         if (run.options.prepareOnly) {
             work.postpone();

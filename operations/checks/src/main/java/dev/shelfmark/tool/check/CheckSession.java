@@ -11,6 +11,7 @@ import dev.shelfmark.tool.storage.bucket.Bucket;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.StoreHandle;
 import dev.shelfmark.tool.support.cli.ToolContext;
+import dev.shelfmark.tool.support.cli.TopicCopy;
 import dev.shelfmark.tool.support.cli.Workers;
 import dev.shelfmark.tool.support.cluster.ClusterIdentity;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
@@ -130,6 +131,12 @@ public final class CheckSession implements AutoCloseable {
             new ClusterIdentity(store.store(), brokers).requireSameCluster(context.now());
         }
         return checker;
+    }
+
+    /** Returns a checker that reads a copy of Kafka's metadata topic instead of the store, through the given listing. */
+    public ConsistencyChecker connectToCopy(String clusterId, TopicCopy copy, CatalogueListing rows) {
+        return new Checkers(filter(), brokers, options.thresholds, context, progress)
+                .ofCopy(clusterId, copy, rows, store);
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.clean;
 
+import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.check.CheckSession;
 import dev.shelfmark.tool.check.SessionOptions;
 import dev.shelfmark.tool.check.finding.Finding;
@@ -9,8 +10,10 @@ import dev.shelfmark.tool.check.run.ConsistencyChecker;
 import dev.shelfmark.tool.support.cli.Confirmation;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.cli.ToolCommand;
+import dev.shelfmark.tool.support.cli.TopicCopy;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
+import dev.shelfmark.tool.support.kafka.Brokers;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Objects;
@@ -30,8 +33,10 @@ import picocli.CommandLine.Option;
                     + " topics are retired.",
             "Without --yes, the command only writes a plan. With --yes, it checks everything again,"
                     + " and deletes the objects in the plan that have not changed since. It refuses to run"
-                    + " unless this cluster is ready and all others are ready or bridged, or if the bucket contains"
+                    + " unless every cluster is ready or bridged, or if the bucket contains"
                     + " segments that are missing from the catalogue.",
+            "After a rollback, it deletes only the objects of rows that a command has retired. It then reads Kafka's"
+                    + " metadata topic, with as much heap as 'assess', to make sure that Kafka does not use them.",
             "Needs the brokers, the bucket, the auditor's privileges, and permission to delete objects."
         },
         footer = {
@@ -83,10 +88,37 @@ public final class CleanCommand extends ToolCommand {
     private void withCleanup(Function<Cleanup, ExitCode> work) {
         try (CheckSession session = new CheckSession(options, target(), context(), out(), progress())) {
             ConsistencyChecker checker = session.connectForChanges();
-            Objects.requireNonNull(session.brokers()).requireReleaseFor("'shelfmark clean'");
-            session.listBucket(checker, options.depth());
-            exitWith(work.apply(new Cleanup(session, checker)).code());
+            Brokers brokers = Objects.requireNonNull(session.brokers());
+            brokers.requireReleaseFor("'shelfmark clean'");
+            if (checker.state() != ClusterState.BRIDGED) {
+                clean(session, checker, new CleanScope.Ready(session.listing()), work);
+                return;
+            }
+            err().note("the cluster is bridged, so only the objects of retired rows can be deleted");
+            try (TopicCopy topic = copyMetadataTopic(brokers)) {
+                BridgedListing rows = new BridgedListing(checker.clusterId(), topic, session.listing());
+                clean(
+                        session,
+                        session.connectToCopy(checker.clusterId(), topic, rows),
+                        new CleanScope.Bridged(rows),
+                        work);
+            }
         }
+    }
+
+    private TopicCopy copyMetadataTopic(Brokers brokers) {
+        try {
+            return topicCopyOpener().copyMetadataTopic(brokers, progress());
+        } catch (CommandException e) {
+            throw CommandException.as(
+                    e, "nothing is deleted, because Kafka's metadata topic cannot be used: " + e.getMessage());
+        }
+    }
+
+    private void clean(
+            CheckSession session, ConsistencyChecker checker, CleanScope scope, Function<Cleanup, ExitCode> work) {
+        session.listBucket(checker, options.depth());
+        exitWith(work.apply(new Cleanup(session, checker, scope)).code());
     }
 
     private void validate() {

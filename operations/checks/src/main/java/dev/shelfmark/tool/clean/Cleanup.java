@@ -2,6 +2,7 @@ package dev.shelfmark.tool.clean;
 
 import dev.shelfmark.tool.check.CheckSession;
 import dev.shelfmark.tool.check.FindingsTable;
+import dev.shelfmark.tool.check.finding.Advice;
 import dev.shelfmark.tool.check.finding.CheckSummary;
 import dev.shelfmark.tool.check.finding.CheckSummary.Unexamined;
 import dev.shelfmark.tool.check.finding.Finding;
@@ -45,15 +46,18 @@ final class Cleanup {
 
     private final CheckSession session;
     private final ConsistencyChecker checker;
+    private final CleanScope scope;
     private final Bucket bucket;
 
     private final LongSummaryStatistics objectSizes = new LongSummaryStatistics();
     private long changedSegments;
     private long quarantinedPartitions;
+    private long segmentsOutOfScope;
 
-    Cleanup(CheckSession session, ConsistencyChecker checker) {
+    Cleanup(CheckSession session, ConsistencyChecker checker, CleanScope scope) {
         this.session = session;
         this.checker = checker;
+        this.scope = scope;
         this.bucket = Objects.requireNonNull(checker.bucketIndex()).bucket();
     }
 
@@ -84,7 +88,7 @@ final class Cleanup {
         CheckSummary summary;
         try (Workers requests = new Workers(
                 parallelRequests, parallelRequests, session.context().stopped())) {
-            ObjectDeleter deleter = new ObjectDeleter(session, bucket, requests);
+            ObjectDeleter deleter = new ObjectDeleter(session, scope, bucket, requests);
             summary = forEachPartition(approved, Outcome.DELETED, deleter::delete);
         } catch (RuntimeException e) {
             // "At least", because requests that were in flight are not counted.
@@ -102,17 +106,14 @@ final class Cleanup {
     }
 
     private CheckSummary forEachPartition(Predicate<Finding> wanted, Outcome outcome, Handler handler) {
-        try (FindingsTable table = session.newTable(checker.advice())) {
+        try (FindingsTable table = session.newTable(Advice.WITH_CATALOGUE)) {
             CheckSummary summary = checker.checkPartitions(findings -> {
                 if (Finding.hasQuarantine(findings)) {
                     quarantinedPartitions++;
                     return;
                 }
                 requireNoSignOfLostRows(findings);
-                List<Finding> ofObjects = findings.stream()
-                        .filter(finding ->
-                                DELETING_REMEDIES.contains(finding.cause().remedy()))
-                        .toList();
+                List<Finding> ofObjects = objectsInScope(findings);
                 List<Finding> chosen = ofObjects.stream()
                         .filter(finding -> finding.action() != null && wanted.test(finding))
                         .toList();
@@ -125,8 +126,22 @@ final class Cleanup {
                         .warning("left out " + Formats.count(quarantinedPartitions, "quarantined partition")
                                 + "; run 'shelfmark repair' first");
             }
+            if (segmentsOutOfScope > 0) {
+                session.progress()
+                        .note("left out the objects of " + Formats.count(segmentsOutOfScope, "segment")
+                                + " without a retired row. 'shelfmark check' lists them, and says what you can do");
+            }
             return summary;
         }
+    }
+
+    private List<Finding> objectsInScope(List<Finding> ofPartition) {
+        List<Finding> ofObjects = ofPartition.stream()
+                .filter(finding -> DELETING_REMEDIES.contains(finding.cause().remedy()))
+                .toList();
+        List<Finding> inScope = scope.select(ofObjects);
+        segmentsOutOfScope += ofObjects.size() - inScope.size();
+        return inScope;
     }
 
     private Set<Finding> handleAndCount(List<Finding> chosen, Outcome outcome, Handler handler) {
@@ -146,7 +161,7 @@ final class Cleanup {
 
     private void requireTrustedCatalogue(Set<FindingType> included) {
         requireNoSignOfLostRows(checker.clusterFindings());
-        ObjectDeleter.requireReadyClusters(session, included.contains(FindingType.OBJECT_OF_UNKNOWN_TOPIC));
+        ObjectDeleter.requireTrustedClusters(session, scope, included.contains(FindingType.OBJECT_OF_UNKNOWN_TOPIC));
         // This covers other clusters too, because an unreadable summary may hide that a topic belongs to one of them.
         requireNoSignOfLostRows(checker.topics().unreadable());
         session.requireRightBucket(checker, CatalogueMode.IN_USE);

@@ -32,25 +32,26 @@ import java.util.function.Consumer;
 /**
  * Deletes the objects in a plan, after checking again that it is safe to do so.
  *
- * <p>Once for each batch of up to 200 segments, we check that every cluster is ready, and read the clusters'
+ * <p>Once for each batch of up to 200 segments, we check the clusters' states, and read their
  * quarantines. For each segment, we then check that no cluster has a live row for it or had quarantined its partition
  * when the batch began, and finally that its objects have not changed.
  */
-record ObjectDeleter(CheckSession session, Bucket bucket, Workers requests) {
+record ObjectDeleter(CheckSession session, CleanScope scope, Bucket bucket, Workers requests) {
 
-    /** The number of segments between two checks that all clusters are ready. */
+    /** The number of segments between two checks of the clusters' states. */
     private static final int BATCH = 200;
 
     /**
-     * Returns the quarantines of every cluster in the catalogue, by cluster id. Fails if a cluster is not ready, or if
-     * its brokers refuse the catalogue.
+     * Returns the quarantines of every cluster in the catalogue, by cluster id. Fails if our own cluster is not in
+     * the scope's state, if another one is not ready, or if brokers refuse the catalogue.
      *
      * <p>Another cluster may also be bridged. Its rows are outdated then, but it has no objects under this cluster's
      * topic ids, unless the catalogue lists such a topic under both clusters, in which case the rules spare its objects.
      *
      * @param hasUnknownTopics whether objects of unknown topics are to go, which a bridged cluster may have created
      */
-    static Map<String, QuarantineStatus> requireReadyClusters(CheckSession session, boolean hasUnknownTopics) {
+    static Map<String, QuarantineStatus> requireTrustedClusters(
+            CheckSession session, CleanScope scope, boolean hasUnknownTopics) {
         String own = Objects.requireNonNull(session.brokers()).clusterId();
 
         Map<String, QuarantineStatus> statuses = new HashMap<>();
@@ -58,6 +59,7 @@ record ObjectDeleter(CheckSession session, Bucket bucket, Workers requests) {
             String id = cluster.clusterId();
             ClusterStatus status = session.store().status(id);
             boolean isBeside = status.state() == ClusterState.BRIDGED && !id.equals(own);
+            ClusterState expected = id.equals(own) ? scope.state() : ClusterState.READY;
             if (status.state() == ClusterState.RECOVERING && cluster.condition() == CatalogueCondition.REPLACED) {
                 throw replaced(id);
             } else if (isBeside && hasUnknownTopics) {
@@ -65,8 +67,12 @@ record ObjectDeleter(CheckSession session, Bucket bucket, Workers requests) {
                         "cluster " + id + " is bridged, so the objects of unknown topics may be its"
                                 + " own, and nothing more is deleted. Make a plan without --include "
                                 + FindingType.OBJECT_OF_UNKNOWN_TOPIC);
-            } else if (status.state() != ClusterState.READY && !isBeside) {
-                throw untrusted(id, "is " + StateMeaning.name(status.state()));
+            } else if (status.state() != expected && !isBeside) {
+                throw untrusted(
+                        id,
+                        expected == ClusterState.BRIDGED
+                                ? "is no longer bridged"
+                                : "is " + StateMeaning.name(status.state()));
             } else if (status.refusals().isCatalogueRefused()) {
                 throw untrusted(id, "has brokers that refuse the catalogue");
             }
@@ -96,8 +102,10 @@ record ObjectDeleter(CheckSession session, Bucket bucket, Workers requests) {
      */
     void delete(List<Finding> findings, Consumer<Finding> deleted) {
         for (List<Finding> batch : Lists.partition(findings, BATCH)) {
-            Map<String, QuarantineStatus> clusters = requireReadyClusters(
-                    session, batch.stream().anyMatch(finding -> finding.kind() == FindingType.OBJECT_OF_UNKNOWN_TOPIC));
+            Map<String, QuarantineStatus> clusters = requireTrustedClusters(
+                    session,
+                    scope,
+                    batch.stream().anyMatch(finding -> finding.kind() == FindingType.OBJECT_OF_UNKNOWN_TOPIC));
             for (Finding finding : batch) {
                 SegmentName name = finding.objects().name();
                 if (clusters.entrySet().stream()
@@ -111,7 +119,7 @@ record ObjectDeleter(CheckSession session, Bucket bucket, Workers requests) {
 
     /** Whether a cluster has a live row for a segment, or may have lost that row, as a quarantine would suggest. */
     private boolean mayNeed(String cluster, QuarantineStatus quarantineStatus, SegmentName name) {
-        CatalogueListing listing = session.listing();
+        CatalogueListing listing = scope.listing();
         PartitionKey key = new PartitionKey(cluster, name.topicId(), name.partition());
         AtomicBoolean live = new AtomicBoolean();
         PartitionSummary summary = listing.read(

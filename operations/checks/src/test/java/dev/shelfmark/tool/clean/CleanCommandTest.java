@@ -183,9 +183,10 @@ final class CleanCommandTest extends TieredCluster {
     }
 
     @Test
-    void aBridgedClusterIsNeverCleaned() {
+    void aClusterThatIsRolledBackDuringTheRunIsNotCleaned() {
         clean("").exits(0);
-        shell.cluster(new ClusterRecord(Shell.CLUSTER, ClusterState.BRIDGED, 2, Shell.NOW, "bob", ""));
+        shell.brokers.onTieredOffsets =
+                () -> shell.cluster(new ClusterRecord(Shell.CLUSTER, ClusterState.BRIDGED, 2, Shell.NOW, "bob", ""));
 
         assertThat(clean(" --yes").exits(1).err()).contains("is bridged");
         assertThat(exists(orphan)).isTrue();

@@ -85,8 +85,7 @@ final class PluginRemovalBrokerTest {
                             .orElseThrow();
             fillUp(copied, row -> row.endOffset() < large);
 
-            retireAndClean(copied);
-            shelfmark(ROLLBACK).exits(0);
+            rollBackAndClean(copied);
             shelfmark("migrate --yes --deadline 2m --skipped-events "
                             + cluster.directory().resolve("skipped"))
                     .exits(0);
@@ -142,13 +141,15 @@ final class PluginRemovalBrokerTest {
             new IdleLog(catalogue, topic, uncounted).limitToSegmentsFrom(0);
         }
 
-        private void retireAndClean(TieredTopic copied) {
+        private void rollBackAndClean(TieredTopic copied) {
             int objects = copied.remoteSegments(0).size();
             Matcher retired = Pattern.compile("retired (\\d+) second copies \\(.*\\) of copied-0\n")
                     .matcher(shelfmark("rollback --prepare-only").exits(0).output());
             assertThat(retired.find()).isTrue();
+            assertThat(shelfmark(ROLLBACK).exits(0).output())
+                    .contains("objects of " + retired.group(1) + " retired segments of copied-0", "'shelfmark clean'");
 
-            String clean = "clean --age 0s --plan " + cluster.directory().resolve("plan");
+            String clean = "clean --plan " + cluster.directory().resolve("plan");
             shelfmark(clean).exits(0);
             shelfmark(clean + " --yes").exits(0);
             assertThat(copied.remoteSegments(0)).hasSize(objects - Integer.parseInt(retired.group(1)));

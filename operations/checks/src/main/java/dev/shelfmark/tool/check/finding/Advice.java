@@ -87,7 +87,8 @@ public enum Advice {
                         + " retention reaches their offsets. Until then you pay for their objects.";
             case ORPHAN ->
                 "You pay for the objects until you delete them with your storage's own tools. Run"
-                        + " 'shelfmark check --each' with --bucket to list the first object of each segment.";
+                        + " 'shelfmark check --each' with --bucket to list the first object of each segment. After a"
+                        + " rollback, 'shelfmark clean' can delete those whose rows a command has retired.";
             case UNDELETED_SEGMENT -> "Delete the objects with your storage's own tools if nobody needs the records.";
             case OBJECT_OF_UNKNOWN_TOPIC -> kind.advice() + " Then use your storage's own tools.";
             default -> kind.advice();

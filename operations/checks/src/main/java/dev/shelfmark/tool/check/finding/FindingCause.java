@@ -159,7 +159,7 @@ public enum FindingCause {
          * Finished rows are retired, so that their records can no longer be read. The operator must name each topic.
          */
         RETIRE("shelfmark repair --retire TOPIC"),
-        /** The objects are deleted, provided that every cluster is ready. */
+        /** The objects are deleted, provided that every cluster is ready or bridged. */
         CLEAN("shelfmark clean"),
         /** Objects are deleted, but only if the operator names the finding's kind with {@code --include}. */
         CLEAN_IF_NAMED("shelfmark clean --include KIND"),

@@ -42,7 +42,13 @@ public record Checkers(
 
     /** Returns a checker for a copy that stands in for an outdated store, if there is one. */
     public ConsistencyChecker ofCopy(String clusterId, TopicCopy copy, @Nullable StoreHandle outdated) {
-        return build(clusterId, copy, copy.store().administration(), copy, outdated);
+        return ofCopy(clusterId, copy, copy, outdated);
+    }
+
+    /** Does the same, but reads the rows through a listing that adds to the copy. */
+    public ConsistencyChecker ofCopy(
+            String clusterId, TopicCopy copy, CatalogueListing listing, @Nullable StoreHandle outdated) {
+        return build(clusterId, listing, copy.store().administration(), copy, outdated);
     }
 
     private ConsistencyChecker build(

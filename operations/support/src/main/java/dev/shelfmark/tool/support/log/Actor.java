@@ -1,5 +1,7 @@
 package dev.shelfmark.tool.support.log;
 
+import dev.shelfmark.store.SegmentRecord;
+
 /** Ids that stand in for a broker's id when a change was not made by a broker. */
 public final class Actor {
 
@@ -12,6 +14,11 @@ public final class Actor {
     public static final int REPAIR_OF_DELETION = -3;
 
     private Actor() {}
+
+    /** Returns whether a command has retired this row, which unlike a broker's deletion leaves the objects in the bucket. */
+    public static boolean hasRetired(SegmentRecord row) {
+        return !row.state().live() && isRepair(row.brokerId());
+    }
 
     /** Returns whether a row's broker id stands for {@code shelfmark repair}. */
     public static boolean isRepair(int id) {
