@@ -61,6 +61,16 @@ final class ItemsTest {
     }
 
     @Test
+    void theRecordOfAGivenUpGapNeverExpires() {
+        SegmentRecord gap = segment(new Random(1), SegmentState.DELETE_SEGMENT_FINISHED).toBuilder()
+                .brokerId(SegmentRecord.GIVEN_UP_GAP)
+                .build();
+
+        assertThat(SegmentItem.of(PARTITION, gap, 1_767_830_400).attributes())
+                .doesNotContainKeys(ItemKeys.EXPIRES_AT, ItemKeys.POSITION);
+    }
+
+    @Test
     void aSummaryRoundTrips() {
         for (Set<UUID> deleted : Set.of(Set.<UUID>of(), Set.of(new UUID(-1, 2), new UUID(3, -4)))) {
             SummaryItem summary = new SummaryItem(

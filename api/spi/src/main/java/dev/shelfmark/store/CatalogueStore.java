@@ -130,9 +130,9 @@ public interface CatalogueStore extends AutoCloseable {
 
     /**
      * Removes the records of segments that have been DELETE_SEGMENT_FINISHED for longer than
-     * {@link Retention#deletedSegments()}, by the store's clock. Versions, summaries and live segments do not change.
-     * Brokers may call this at the same time; they share the work. A store whose records expire by themselves returns
-     * 0.
+     * {@link Retention#deletedSegments()}, by the store's clock. Versions, summaries, live segments and the
+     * {@linkplain SegmentRecord#isGivenUpGap records of given-up gaps} do not change. Brokers may call this at the same
+     * time; they share the work. A store whose records expire by themselves returns 0.
      *
      * @param clusterId the cluster to purge
      * @param limit the maximum number of records to remove, which bounds the cost of the call

@@ -40,6 +40,9 @@ public record SegmentRecord(
         long version,
         long finishedVersion) {
 
+    /** The {@code brokerId} of a record that {@linkplain #isGivenUpGap stands for a given-up gap}. */
+    public static final int GIVEN_UP_GAP = -4;
+
     public SegmentRecord {
         Objects.requireNonNull(segmentId, "segmentId");
         Objects.requireNonNull(leaderEpochs, "leaderEpochs");
@@ -53,6 +56,15 @@ public record SegmentRecord(
     /** Whether the segment is COPY_SEGMENT_FINISHED, the only state in which it can be read. */
     public boolean finished() {
         return state == SegmentState.COPY_SEGMENT_FINISHED;
+    }
+
+    /**
+     * Whether this record stands for offsets that an operator has given up, rather than for a segment. It counts as a
+     * deleted segment, so that brokers ignore it, but a store must never purge it. A repair ends the record by replacing
+     * it with one that has another {@code brokerId}, and the retention of deleted segments counts from then.
+     */
+    public boolean isGivenUpGap() {
+        return brokerId == GIVEN_UP_GAP && !state.live();
     }
 
     /** Whether the offset is between the segment's start and end offsets, regardless of the epoch. */

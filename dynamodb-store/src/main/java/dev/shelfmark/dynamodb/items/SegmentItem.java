@@ -39,7 +39,7 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
  * position         "0000000000000001000#0000000000000000000000000000002a"   live only
  * finishedPosition the same                                                 finished only
  * txnPosition      the same                                                 finished only, unless txnIndexEmpty
- * expiresAt        1767830400                                               deleted only
+ * expiresAt        1767830400                                               deleted only, unless a given-up gap
  * </pre>
  */
 public final class SegmentItem {
@@ -90,7 +90,7 @@ public final class SegmentItem {
                 .with(EVENT_TIMESTAMP, segment.eventTimestampMs())
                 .with(ItemKeys.VERSION, segment.version())
                 .with(FINISHED_VERSION, segment.finishedVersion())
-                .with(ItemKeys.EXPIRES_AT, segment.state().live() ? null : expiresAt)
+                .with(ItemKeys.EXPIRES_AT, segment.state().live() || segment.isGivenUpGap() ? null : expiresAt)
                 .with(ItemKeys.POSITION, segment.state().live() ? position : null)
                 .with(ItemKeys.FINISHED_POSITION, segment.finished() ? position : null)
                 .with(ItemKeys.TXN_POSITION, segment.finished() && !segment.txnIndexEmpty() ? position : null);

@@ -31,6 +31,10 @@ import org.jspecify.annotations.Nullable;
  * taken when the statement began. This is safe because the writer has already read the version that it expects. The
  * snapshot therefore contains everything up to that version, and if there is a later version, the commit is rejected
  * anyway. So whenever the commit applies, the snapshot shows correctly which segments already have a row.
+ *
+ * <p>A broker purges the deleted rows whose {@code deleted_from} is its cluster's id. The
+ * {@linkplain SegmentRecord#isGivenUpGap record of a given-up gap}, whose {@code broker_id} is -4, gets the empty string
+ * there, so that brokers of any release leave it alone.
  */
 public final class CommitDao {
 
@@ -45,8 +49,8 @@ public final class CommitDao {
                 size_in_bytes = excluded.size_in_bytes, broker_id = excluded.broker_id, state = excluded.state,
                 txn_index_empty = excluded.txn_index_empty, leader_epochs = excluded.leader_epochs,
                 epoch_start_offsets = excluded.epoch_start_offsets, custom_metadata = excluded.custom_metadata,
-                deleted_at = case when excluded.deleted_at is not null
-                                  then coalesce(segment.deleted_at, excluded.deleted_at) end,
+                deleted_at = case when segment.deleted_from = excluded.deleted_from
+                                  then segment.deleted_at else excluded.deleted_at end,
                 deleted_from = excluded.deleted_from
             ), raised as (
               insert into <schema>.epoch_highest_offset (partition_id, leader_epoch, highest_offset, version)
@@ -95,7 +99,8 @@ public final class CommitDao {
                      s.finished_version, s.size, s.broker_id, s.state, s.txn_index_empty,
                      cast(s.leader_epochs as int[]), cast(s.epoch_start_offsets as bigint[]),
                      decode(s.custom_metadata, 'hex'),
-                     case when s.live then null else now() end, case when s.live then null else :clusterId end
+                     case when s.live then null else now() end,
+                     case when s.live then null when s.broker_id = -4 then '' else :clusterId end
               from summary cross join unnest(
                   :segmentId, :startOffset, :endOffset, :maxTimestamp, :eventTimestamp, :segmentVersion, :finishedVersion,
                   :size, :brokerId, :state, :live, :txnIndexEmpty, :leaderEpochs, :epochStartOffsets, :customMetadata)
@@ -151,7 +156,8 @@ public final class CommitDao {
               select summary.id, :segmentId, :startOffset, :endOffset, :maxTimestamp, :eventTimestamp, :segmentVersion,
                      :finishedVersion, :size, :brokerId, :state, :txnIndexEmpty,
                      cast(:leaderEpochs as int[]), cast(:epochStartOffsets as bigint[]), decode(:customMetadata, 'hex'),
-                     case when :live then null else now() end, case when :live then null else :clusterId end
+                     case when :live then null else now() end,
+                     case when :live then null when :brokerId = -4 then '' else :clusterId end
               from summary
             """ + REPLACE_AND_RAISE + """
             ), kept as (

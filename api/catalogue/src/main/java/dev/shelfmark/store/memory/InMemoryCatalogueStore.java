@@ -186,7 +186,7 @@ public final class InMemoryCatalogueStore implements CatalogueStore, CatalogueLi
             Partition partition = cluster.partition(key);
             Instant now = database.clock.instant();
             for (SegmentRecord segment : commit.segments()) {
-                if (segment.state().live()) {
+                if (segment.state().live() || segment.isGivenUpGap()) {
                     partition.deletedAt.remove(segment.segmentId());
                 } else {
                     partition.deletedAt.putIfAbsent(segment.segmentId(), now);

@@ -10,6 +10,7 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StoreListener;
+import dev.shelfmark.store.admin.CatalogueListing;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,8 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@link CatalogueStore#purgeDeleted}. A store whose records expire by themselves must return 0. */
 @DisplayName("Purging: records of deleted segments are removed after the retention")
@@ -78,6 +81,39 @@ public abstract class PurgingContract extends StoreContract {
                 .until(() -> purger.purgeDeleted(cluster, 100) == purged(1));
         if (!harness().recordsExpireByThemselves()) {
             assertThat(Duration.ofNanos(System.nanoTime() - deletedAt)).isGreaterThan(Duration.ofMillis(650));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    @DisplayName("The record of a given-up gap stays until it is replaced, and the retention counts from then")
+    void keepsGivenUpGaps(int inOneCommit) {
+        SegmentRecord[] gaps = Stream.of(deleted(inOneCommit))
+                .map(row -> row.toBuilder().brokerId(SegmentRecord.GIVEN_UP_GAP).build())
+                .toArray(SegmentRecord[]::new);
+        List<SegmentRecord> stored = partition.put(gaps);
+        // Once this later deletion has been purged, the records of the gaps are older than the retention.
+        CatalogueStore purger = purger(Duration.ofSeconds(2));
+        partition.put(Segments.deleted(50, 59));
+        Awaitility.await()
+                .pollInterval(Duration.ofMillis(50))
+                .atMost(Duration.ofSeconds(20))
+                .until(() -> purger.purgeDeleted(cluster, 100) == purged(1));
+
+        assertThat(purger(Duration.ZERO).purgeDeleted(cluster, 100)).isZero();
+        assertThat(store().listing().segments(partition.key(), CatalogueListing.Kept.DELETED))
+                .containsAll(stored);
+        assertThat(partition.all()).isEmpty();
+
+        long endedAt = System.nanoTime();
+        partition.put(
+                Stream.of(gaps).map(row -> row.toBuilder().brokerId(-5).build()).toArray(SegmentRecord[]::new));
+        Awaitility.await()
+                .pollInterval(Duration.ofMillis(50))
+                .atMost(Duration.ofSeconds(20))
+                .until(() -> purger.purgeDeleted(cluster, 100) == purged(inOneCommit));
+        if (!harness().recordsExpireByThemselves()) {
+            assertThat(Duration.ofNanos(System.nanoTime() - endedAt)).isGreaterThan(Duration.ofMillis(1_900));
         }
     }
 
