@@ -176,7 +176,7 @@ public final class RlmmConfig {
                         BOOLEAN,
                         true,
                         LOW,
-                        "Whether the plugin leaves segments out of the lists that Kafka's retention gets, so that `retention.bytes` deletes no more than it should, for example while deletions fail. If this is false, retention gets its lists unchanged, as with Kafka's own manager, Kafka's task for uploads sees second copies of expired records too, and `shelfmark check` prints a note. Restoring a database backup can then lose records, unless you first lift `retention.bytes` (docs/guides/recovery.md). A leader that is cut off from Kafka then goes on deleting, too. Joins are no longer noted or reported, and a late leader deletes tiered records at once, so replace any late replicas first (docs/guides/late-replicas.md).")
+                        "Whether the plugin leaves segments out of the lists that Kafka's retention gets, so that `retention.bytes` deletes no more than it should, for example while deletions fail. If this is false, retention gets its lists unchanged, as with Kafka's own manager, Kafka's task for uploads sees second copies of expired records too, and `shelfmark check` prints a note. Restoring a database backup can then lose records, unless you first lift `retention.bytes` (docs/guides/recovery.md). A leader that is cut off from Kafka then goes on deleting, too, and one that has returned with an empty disk deletes all tiered records of its partitions. Joins are no longer noted or reported, and a late leader deletes tiered records at once, so replace any late replicas first (docs/guides/late-replicas.md).")
                 .define(
                         MIGRATION_LEASE_MS,
                         LONG,

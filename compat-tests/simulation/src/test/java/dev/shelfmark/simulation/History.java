@@ -59,6 +59,7 @@ final class History {
         JOURNAL_IS_LOST,
         JOURNAL_IS_SET_BACK,
         DISK_IS_LOST,
+        ALL_DISKS_ARE_LOST,
         REPLICA_IS_REASSIGNED,
         UNCLEAN_ELECTION,
         TIERING_IS_TURNED_OFF_AND_ON,
@@ -183,6 +184,7 @@ final class History {
                     cluster.loseDisk(process.id);
                     startLater(process.id, Disk.empty());
                 });
+            case ALL_DISKS_ARE_LOST -> soon(this::loseAllDisks);
             case REPLICA_IS_REASSIGNED ->
                 withAPartition(partition -> cluster.reassign(partition, aReplicaOf(partition).broker));
             case UNCLEAN_ELECTION -> withAPartition(this::electUncleanly);
@@ -340,6 +342,15 @@ final class History {
     private void kill(BrokerProcess process) {
         cluster.kill(process);
         startLater(process.id, process.disk);
+    }
+
+    private void loseAllDisks() {
+        for (BrokerProcess process : cluster.running()) {
+            cluster.kill(process);
+            startLater(process.id, Disk.empty());
+        }
+        loop.note("all logs start again");
+        cluster.partitions().forEach(partition -> partition.startAgain(loop.chance(30)));
     }
 
     private void killInItsNextSync(BrokerProcess process) {

@@ -74,6 +74,19 @@ final class Partition {
         return replicas.values().stream().filter(replica -> replica.isInSync).toList();
     }
 
+    /**
+     * Empties the replicas, as the loss of their disks does. Kafka then elects the last known leader, so a follower that
+     * has kept its disk loses its records too.
+     */
+    void startAgain(boolean followersKeepTheirDisks) {
+        int last = inSync().get(0).broker;
+        replicas.replaceAll(
+                (broker, replica) -> followersKeepTheirDisks && broker != last ? replica : new Replica(broker));
+        replicas.values().forEach(replica -> replica.isInSync = replica.broker == last);
+        retainedFrom = 0;
+        highestAcknowledged = -1;
+    }
+
     /** Destroys every object that has a log's record at this offset. */
     void loseObjectsWith(long offset, Replica log) {
         List<RemoteLogSegmentMetadata> lost = bucket.values().stream()

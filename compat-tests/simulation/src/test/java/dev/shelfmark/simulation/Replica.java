@@ -140,6 +140,8 @@ final class Replica {
         segments.clear();
         segments.add(offset);
         epochFileStart = leader.logStart;
+        logStart = Math.min(logStart, leader.logStart);
+        savedLogStart = Math.min(savedLogStart, logStart);
         truncateTo(offset);
     }
 

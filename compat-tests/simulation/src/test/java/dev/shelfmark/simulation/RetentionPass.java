@@ -62,6 +62,7 @@ final class RetentionPass {
             log.raiseLogStart(logStart);
             partition.retainedFrom = Math.max(partition.retainedFrom, logStart);
         }
+        requireOnlyPassedSegments();
         return selected.values();
     }
 
@@ -119,6 +120,17 @@ final class RetentionPass {
         if (bytesFrom(log.logStart) < Partition.RETENTION_BYTES) {
             broker.violate(
                     "gives up too many records of " + partition + ": only " + bytesFrom(log.logStart) + " are left");
+        }
+    }
+
+    /** Whichever log a finished segment belongs to, it must stay until the start of the current one has passed it. */
+    private void requireOnlyPassedSegments() {
+        for (RemoteLogSegmentMetadata segment : selected.values()) {
+            if (segment.state() == COPY_SEGMENT_FINISHED
+                    && segment.endOffset() >= Math.max(logStart, partition.retainedFrom)) {
+                broker.violate("deletes the offsets of " + partition + " from " + segment.startOffset() + " in epochs "
+                        + segment.segmentLeaderEpochs().keySet() + ", although the log starts at " + logStart);
+            }
         }
     }
 

@@ -60,6 +60,16 @@ public record Lineage(List<EpochOffset> starts) {
         return !remembered.isEmpty();
     }
 
+    /**
+     * Whether the log has a later epoch than a segment at that segment's last offset. For example, a log that begins with
+     * epoch 3 at offset 0 has replaced every segment of the epochs 0 to 2. Below its first offset, the log cannot tell.
+     */
+    boolean hasReplaced(RemoteLogSegmentMetadata segment) {
+        return !starts.isEmpty()
+                && segment.endOffset() >= firstOffset()
+                && epochAt(segment.endOffset()) > segment.segmentLeaderEpochs().lastKey();
+    }
+
     /** The first epoch also stands for the offsets before it, because Kafka moves its start with that of the log. */
     private int epochAt(long offset) {
         int found = Collections.binarySearch(

@@ -1,5 +1,7 @@
 package dev.shelfmark.plugin.broker;
 
+import static org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState.COPY_SEGMENT_FINISHED;
+
 import dev.shelfmark.store.PartitionKey;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -49,9 +51,22 @@ public interface LocalLogs {
 
         static final LogStart OF_NEW_LOG = new LogStart(0, 0, 0, false, Lineage.UNKNOWN);
 
-        /** Whether a segment lies before the log. After an unclean election, only its epochs may show that. */
+        /**
+         * Whether a segment lies before the log, so that Kafka may delete it. After a kill, only its epochs may show that.
+         */
         boolean isAfter(RemoteLogSegmentMetadata segment) {
-            return segment.endOffset() < offset || segment.segmentLeaderEpochs().lastKey() < epoch;
+            return segment.endOffset() < offset
+                    || (segment.segmentLeaderEpochs().lastKey() < epoch && !hasAbandoned(segment));
+        }
+
+        /**
+         * Whether a finished segment has records that this log has lost, at offsets that the log's start has yet to pass.
+         * If all replicas have lost their disks, that is the partition's whole history.
+         */
+        boolean hasAbandoned(RemoteLogSegmentMetadata segment) {
+            return segment.state() == COPY_SEGMENT_FINISHED
+                    && segment.endOffset() >= offset
+                    && lineage.hasReplaced(segment);
         }
 
         /** Whether a kill has revived records that Kafka had given up. */

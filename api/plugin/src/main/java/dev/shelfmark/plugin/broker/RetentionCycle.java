@@ -27,10 +27,18 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
  * of a list below that offset, and the end of a list. A segment in between must stay unless others show all its records,
  * because Kafka would otherwise move the log start offset past them. A second copy finally goes as a pending deletion.
  *
+ * <p>Kafka ends each cycle by deleting all segments whose epochs are older than the log's first one, whatever their offsets.
+ * If every replica has lost its disk, the log starts again at offset 0 in a new epoch, and those are all tiered records. No
+ * cycle therefore sees a segment that the log {@linkplain LogStart#hasAbandoned has abandoned}. Kafka would neither count
+ * nor expire it, and it becomes a pending deletion once the start of the log has passed it.
+ *
  * <p>Each segment is judged when it is listed, because a failover or a repair can bring rows back at any moment. Not
  * thread-safe; a cycle belongs to one thread.
  */
 sealed interface RetentionCycle {
+
+    String WHY_ABANDONED = "the log has later leader epochs at their offsets, so they may be the only copy of their"
+            + " records. They go once the log start offset has passed them";
 
     LogStart log();
 
@@ -115,7 +123,7 @@ sealed interface RetentionCycle {
          * {@inheritDoc}
          *
          * <p>Once this list has had the same sum as the epochs' lists, Kafka 4.3 takes its sum from here alone, so
-         * whatever must not count is missing here too. However, a segment that may be of another lineage must stay, so
+         * whatever must not count is missing here too. However, a segment that only may be of another lineage must stay, so
          * that the sums differ and Kafka goes on checking each segment's epochs.
          */
         @Override
@@ -134,6 +142,9 @@ sealed interface RetentionCycle {
                 return "they lie before the log, which starts at offset " + log.offset() + " in epoch " + log.epoch()
                         + ". A clean-up cycle will try to delete them";
             }
+            if (log.hasAbandoned(segment)) {
+                return WHY_ABANDONED;
+            }
             if (deletions.retries(segment)) {
                 return "their deletion has begun. A clean-up cycle will try to finish it";
             }
@@ -150,6 +161,9 @@ sealed interface RetentionCycle {
         private boolean examine(RemoteLogSegmentMetadata segment) {
             if (log.isAfter(segment) || deletions.retries(segment)) {
                 onPendingDeletion.run();
+                return false;
+            }
+            if (log.hasAbandoned(segment)) {
                 return false;
             }
             if (segment.state() != COPY_SEGMENT_FINISHED) {
@@ -206,7 +220,7 @@ sealed interface RetentionCycle {
 
         @Override
         public boolean showsInPartition(RemoteLogSegmentMetadata segment) {
-            return true;
+            return !log.hasAbandoned(segment);
         }
 
         @Override
@@ -216,6 +230,9 @@ sealed interface RetentionCycle {
 
         @Override
         public String whyHidden(RemoteLogSegmentMetadata segment) {
+            if (log.hasAbandoned(segment)) {
+                return WHY_ABANDONED;
+            }
             return "this is a clean-up cycle, which only repeats deletions"
                     + (onlyBelowLogStart ? " before the start of the log" : "");
         }

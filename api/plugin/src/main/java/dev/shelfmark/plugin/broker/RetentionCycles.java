@@ -405,8 +405,9 @@ public final class RetentionCycles {
                 ? Optional.empty()
                 : Optional.of(RlmmConfig.BROKER_PREFIX + RlmmConfig.RETENTION_PROTECTION_ENABLE
                         + " is false. If deletions fail, retention by size may delete too much, as it does with Kafka's"
-                        + " own manager. A leader that is cut off from Kafka also goes on deleting, and one whose join"
-                        + " has stalled deletes the records of its earlier epochs");
+                        + " own manager. A leader that is cut off from Kafka also goes on deleting, one whose join"
+                        + " has stalled deletes the records of its earlier epochs, and one that has returned with an"
+                        + " empty disk deletes all tiered records");
     }
 
     /** Returns a warning for operators if Kafka has listed a partition on a thread with an unknown name. */

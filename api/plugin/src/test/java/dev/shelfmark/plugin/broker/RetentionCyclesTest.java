@@ -75,6 +75,7 @@ final class RetentionCyclesTest {
     private Set<Path> folders = Set.of(OLD_FOLDER);
     private int looksAtDisks;
     private int firstEpoch;
+    private List<EpochOffset> laterEpochs = List.of();
     private boolean hasMetric = true;
     private boolean isFileReadable = true;
     private boolean isDatabaseRefusing;
@@ -116,7 +117,9 @@ final class RetentionCyclesTest {
             if (!isFileReadable) {
                 throw new IOException("Input/output error");
             }
-            Lineage lineage = new Lineage(List.of(new EpochOffset(firstEpoch, fileStart)));
+            Lineage lineage =
+                    new Lineage(Stream.concat(Stream.of(new EpochOffset(firstEpoch, fileStart)), laterEpochs.stream())
+                            .toList());
             return new LogStart(hasMetric ? logStart : fileStart, firstEpoch, localStart, !hasMetric, lineage);
         }
     }
@@ -206,17 +209,87 @@ final class RetentionCyclesTest {
     }
 
     @Test
-    void anEmptyReplicaThatWinsAnUncleanElectionDeletesTheAbandonedSegments() {
+    void aLogThatStartsAgainKeepsTheEarlierOne() {
+        startAgainWithEmptyDisks();
+        tooOldBelow = 10;
+
+        assertThat(run(4)).isZero();
+        assertThat(deleted).isEmpty();
+    }
+
+    @Test
+    void anEarlierLogGoesAsTheNewLogsStartPassesIt() {
+        startAgainWithEmptyDisks();
+        logStart = 3;
+        fileStart = 3;
+
+        assertThat(run(4)).isEqualTo(3);
+        assertThat(deleted).extracting(RemoteLogSegmentMetadata::endOffset).containsExactly(0L, 1L, 2L);
+    }
+
+    /** If the earlier segments were pending deletions, every second cycle would be a clean-up that expires nothing. */
+    @Test
+    void besideAnEarlierLogEveryCycleExpiresTheNewOne() {
+        rows.clear();
+        add(20, COPY_SEGMENT_FINISHED);
+        startAgainWithEmptyDisks();
+        localStart = Long.MAX_VALUE;
+
+        for (int offset = 0; offset < 12; offset++) {
+            rows.add(segment(offset, offset, COPY_SEGMENT_FINISHED, firstEpoch));
+            assertThat(run(1)).isEqualTo(Math.max(0, offset - 5));
+        }
+        assertThat(rows).hasSize(7);
+        assertThat(sizeMetric).isEqualTo(7 * BYTES);
+    }
+
+    @Test
+    void unfinishedSegmentsOfAnEarlierLogGo() {
+        List<RemoteLogSegmentMetadata> unfinished =
+                List.of(add(10, COPY_SEGMENT_STARTED), add(11, DELETE_SEGMENT_STARTED));
+        startAgainWithEmptyDisks();
+
+        run(4);
+
+        assertThat(deleted).isEqualTo(unfinished);
+    }
+
+    @Test
+    void segmentsOfPassedEpochsGoAlthoughAKillHasSetTheLogStartBack() {
+        startAgainWithEmptyDisks();
+        fileStart = 10;
+
+        run(4);
+
+        assertThat(rows).isEmpty();
+    }
+
+    /** Kafka reads its first epoch again after it has moved the log start offset, and deletes the epochs before it. */
+    @Test
+    void abandonedSegmentsStayIfTheirEpochPassesDuringACycle() {
+        laterEpochs = List.of(new EpochOffset(1, 2));
+        afterFirstList = () -> rows.forEach(row -> ofPassedEpochs.add(row.remoteLogSegmentId()));
+
+        run(1);
+
+        assertThat(deleted).extracting(RemoteLogSegmentMetadata::endOffset).containsExactly(0L, 1L);
+    }
+
+    @Test
+    void withTheProtectionOffALogThatStartsAgainDeletesTheEarlierOne() {
+        startAgainWithEmptyDisks();
+        cycles = cycles(false);
+
+        run(1);
+
+        assertThat(rows).isEmpty();
+    }
+
+    private void startAgainWithEmptyDisks() {
         restart();
         localStart = 0;
         firstEpoch = 1;
         rows.forEach(row -> ofPassedEpochs.add(row.remoteLogSegmentId()));
-        deletionsUntilFailure = 0;
-        run(2);
-        deletionsUntilFailure = Integer.MAX_VALUE;
-
-        assertThat(run(2)).isZero();
-        assertThat(rows).isEmpty();
     }
 
     @Test

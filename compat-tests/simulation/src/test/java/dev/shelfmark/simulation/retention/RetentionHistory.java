@@ -314,6 +314,9 @@ final class RetentionHistory implements AutoCloseable {
         }
 
         beginEpoch();
+        if (hasUncleanElections) {
+            growPastAbandonedRows();
+        }
         log.timestamps.add(log.nowMs);
         leader.segments.add(log.end());
         copy(false);
@@ -321,6 +324,13 @@ final class RetentionHistory implements AutoCloseable {
         log.retentionMs = 0;
         expireRepeatedly();
         assertThat(log.rows).isEmpty();
+    }
+
+    /** An abandoned segment stays until the log start offset has passed it. */
+    private void growPastAbandonedRows() {
+        while (log.rows.stream().anyMatch(row -> row.endOffset() >= log.end())) {
+            produce();
+        }
     }
 
     /** An unfinished upload uses up a part of each cycle's excess, so this can take a while. */

@@ -112,6 +112,14 @@ final class TieredLog {
         rows.removeIf(row -> row.state() == RemoteLogSegmentState.DELETE_SEGMENT_FINISHED);
     }
 
+    /** Whether a finished row ends at an offset that has not expired, and that has a later epoch in the log. */
+    boolean hasAbandoned(RemoteLogSegmentMetadata row) {
+        return row.state() == COPY_SEGMENT_FINISHED
+                && row.endOffset() >= epochFileStart
+                && Objects.requireNonNull(epochs.floorEntry(row.endOffset())).getValue()
+                        > row.segmentLeaderEpochs().lastKey();
+    }
+
     /** Returns the finished rows that hold a record. */
     List<RemoteLogSegmentMetadata> holding(long offset) {
         return rows.stream()

@@ -6,6 +6,7 @@ import static dev.shelfmark.compat.versions.NotTested.prepare;
 import static dev.shelfmark.compat.versions.NotTested.prepared;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.compat.broker.FileTrees;
 import dev.shelfmark.compat.broker.TierOffsets;
 import dev.shelfmark.compat.broker.TieredTopic;
 import dev.shelfmark.compat.broker.TopicSpec;
@@ -118,7 +119,7 @@ abstract class TaskScenarios extends KafkaScenarios {
 
     /**
      * Each of these segments exceeds both limits, and its deletion fails at first. One is of an epoch before the log although
-     * its offsets reach far into the log, as after an unclean election.
+     * its offsets reach far into the log, as after an unclean election. That one must neither count nor go.
      */
     @Test
     void keepsTheStartForLeftovers() {
@@ -142,11 +143,43 @@ abstract class TaskScenarios extends KafkaScenarios {
         awaitAnotherAttemptToDelete(topic);
         broker(1).storage().release(StoragePoint.BEFORE_DELETE);
 
-        relyingOnTheSafeguards(() -> assertStartsAtOnceTheyAreGone(
-                start,
-                topic,
-                "that were left from before the log's start",
-                row -> row.endOffset() < start || row.sizeInBytes() == limit));
+        relyingOnTheSafeguards(() -> {
+            assertStartsAtOnceTheyAreGone(
+                    start, topic, "that were left from before the log's start", row -> row.endOffset() < start);
+            assertThat(liveRows(topic).stream().filter(row -> row.sizeInBytes() == limit))
+                    .as("the abandoned segments that are left")
+                    .hasSize(1);
+        });
+    }
+
+    /**
+     * Kafka writes the new log's first epoch to its file before retention runs, and deletes only the segments that it is
+     * shown. The broker loses only this partition's folder, because the other scenarios share it.
+     */
+    @Test
+    void keepsTheEarlierLogOfAnEmptiedLeader() {
+        TieredTopic topic = tiered("emptied", 2);
+        List<SegmentRecord> earlier = liveRows(topic);
+        stop(broker(2));
+        FileTrees.delete(broker(2).data().resolve(topic.partition(0).toString()));
+        shared.withAllBrokers();
+        prepare("start a log again", () -> topic.await(0, "empty", now -> now.end() == 0));
+
+        write(topic, RECORDS / 2);
+        shared.awaitTiered(topic);
+        relyingOnTheSafeguards(() -> {
+            stays(
+                    "the earlier log to stay",
+                    () -> assertThat(liveRows(topic)).as("the live segments").containsAll(earlier));
+
+            long start = RECORDS / 4;
+            assertKeepsTheNewStart(start, topic);
+            assertThat(liveRows(topic))
+                    .as("the segments that the new log's start has not passed")
+                    .containsAll(earlier.stream()
+                            .filter(row -> row.endOffset() >= start)
+                            .toList());
+        });
     }
 
     /**

@@ -3,6 +3,7 @@ package org.apache.kafka.server.log.remote.storage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.function.LongConsumer;
@@ -79,5 +80,11 @@ public final class KafkaTasks implements AutoCloseable {
     @Override
     public void close() {
         manager.close();
+    }
+
+    /** Whether retention counts and expires a segment. */
+    public static boolean isInLog(RemoteLogSegmentMetadata segment, long logEnd, NavigableMap<Integer, Long> epochs) {
+        return RemoteLogManager.isRemoteSegmentWithinLeaderEpochs(
+                segment, logEnd, RemoteLogManager.buildFilteredLeaderEpochMap(epochs));
     }
 }
