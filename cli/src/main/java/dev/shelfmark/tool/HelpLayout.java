@@ -101,6 +101,7 @@ final class HelpLayout {
                             "--skip-missing",
                             "--skip-record",
                             "--trust-backup",
+                            "--uploaded-before",
                             "--trust-bucket",
                             "--unknown-topics")),
             new Group("General", List.of("--debug", "--help", "--version")),

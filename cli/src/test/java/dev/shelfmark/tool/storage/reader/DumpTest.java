@@ -144,12 +144,36 @@ final class DumpTest {
     }
 
     @Test
+    void notesTheEarlierLogOfAPartitionThatHasStartedAgain() throws IOException {
+        orders.write(3).upload();
+        leaderReports(0, 0);
+        orders.shell.logStart("orders", 0, 0, 1);
+        String[] note = {"orders-0 has started again", "offsets 0 to 5", "shelfmark restore topic"};
+
+        Shell.Result idle = dump(BROKERS).exits(0);
+
+        assertThat(offsets(idle)).isEmpty();
+        assertThat(idle.notes()).singleElement().asString().contains(note);
+
+        orders.elect(0, 0).write(1).upload();
+        for (String brokers : List.of(BROKERS, "")) {
+            Shell.Result busy = dump(brokers).exits(0);
+
+            assertThat(offsets(busy)).containsExactly(0, 1);
+            assertThat(busy.notes()).last().asString().contains(note);
+        }
+    }
+
+    @Test
     void printsTheRecordsWhoseEpochsALateLeaderLacks() throws IOException {
         orders.elect(0, 0).write(2).upload();
         leaderReports(0, 4);
         orders.shell.logStart("orders", 0, 0, -1);
 
-        assertThat(offsets(dump(BROKERS).exits(0))).containsExactly(0, 1, 2, 3);
+        Shell.Result result = dump(BROKERS).exits(0);
+
+        assertThat(offsets(result)).containsExactly(0, 1, 2, 3);
+        assertThat(result.notes()).isEmpty();
     }
 
     @Test

@@ -7,10 +7,12 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.ListedPartition;
+import dev.shelfmark.tool.storage.reader.LogChoice;
 import dev.shelfmark.tool.storage.reader.OffsetRange;
 import dev.shelfmark.tool.storage.reader.ReconstructedLog;
 import dev.shelfmark.tool.storage.reader.RecordSelection;
 import dev.shelfmark.tool.storage.reader.RemoteStorage;
+import dev.shelfmark.tool.storage.reader.SuccessiveLogs;
 import dev.shelfmark.tool.storage.reader.TieredLogReader;
 import dev.shelfmark.tool.storage.reader.TopicRows;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
@@ -39,7 +41,7 @@ import org.apache.kafka.common.record.internal.Record;
  * Prints the selected tiered records of one topic, partition by partition.
  *
  * @param differences receives each reason why the output may differ from what a consumer gets
- * @param notes receives the record whose timestamp has ended a partition's output
+ * @param notes receives the record whose timestamp has ended a partition's output, and the earlier logs that are left out
  * @param untiered receives each partition whose selection goes beyond its tiered records, with the offset where they end
  */
 record TopicDump(
@@ -57,7 +59,12 @@ record TopicDump(
     /** Prints whatever the rows say is in the log. */
     void printAllSegments(List<ListedPartition> partitions) {
         for (ListedPartition partition : partitions) {
-            print(partition, new ReconstructedLog(TopicRows.live(listing, partition), 0), reader -> List.of());
+            List<SuccessiveLogs.Log> logs = TopicRows.logs(listing, partition.key(), TopicRows.live(listing, partition))
+                    .notServed(SegmentRecord::finished);
+            if (!logs.isEmpty()) {
+                print(partition, new ReconstructedLog(Iterables.getLast(logs).rows(), 0), reader -> List.of());
+                noteEarlier(partition, logs.subList(0, logs.size() - 1));
+            }
         }
     }
 
@@ -94,10 +101,26 @@ record TopicDump(
             current.unknown()
                     .ifPresent(unknown ->
                             differences.accept("left out " + name + ", because " + unknown.why() + WITHOUT_BROKERS));
-            current.known()
-                    .ifPresent(log -> print(
-                            partition, new ReconstructedLog(rows, log), reader -> ends.of(name, log.start(), reader)));
+            current.known().ifPresent(log -> {
+                print(partition, new ReconstructedLog(rows, log), reader -> ends.of(name, log.start(), reader));
+                int firstEpoch =
+                        log.epochsFrom() == log.start() ? log.epochEnds().firstKey() : -1;
+                noteEarlier(
+                        partition,
+                        TopicRows.logs(listing, partition.key(), rows)
+                                .servedFrom(log.start(), firstEpoch)
+                                .notServed(SegmentRecord::finished));
+            });
         });
+    }
+
+    /** A consumer would not get these records either, so they do not change the exit code. */
+    private void noteEarlier(ListedPartition partition, List<SuccessiveLogs.Log> logs) {
+        for (SuccessiveLogs.Log log : logs) {
+            notes.accept(partition.topicName() + "-" + partition.key().partition() + " has started again, and the"
+                    + " offsets " + log.offsets() + " of an earlier log are not printed. 'shelfmark restore topic'"
+                    + " copies them into a new topic (" + LogChoice.GUIDE + ")");
+        }
     }
 
     /** Adds the partitions of which the catalogue has no trace, because they may have lost all of their rows. */

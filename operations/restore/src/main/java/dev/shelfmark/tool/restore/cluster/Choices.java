@@ -1,5 +1,7 @@
 package dev.shelfmark.tool.restore.cluster;
 
+import dev.shelfmark.tool.storage.reader.LogChoice;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -30,6 +32,15 @@ final class Choices {
             paramLabel = "TOPIC=N",
             description = "The number of partitions that a topic had, if the backup does not show it.")
     Map<String, Integer> partitionCounts = new HashMap<>();
+
+    @Option(
+            names = LogChoice.OPTION,
+            paramLabel = "TIME",
+            description =
+                    "If partitions have started again, restore the whole log that each had at this time, such as"
+                            + " the time when the disks were lost. If there is a choice, the command prints a time for each log.")
+    @Nullable
+    Instant uploadedBefore;
 
     @Option(
             names = "--accept-gaps",

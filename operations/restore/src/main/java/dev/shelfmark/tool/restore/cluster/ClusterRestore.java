@@ -52,7 +52,7 @@ record ClusterRestore(
      */
     static ClusterRestore plan(LostCatalogue source, RowTransfer catalogue, Request request, ToolContext context) {
         ClusterRecord lost = source.cluster();
-        LostTopics topics = source.read(request.backup());
+        LostTopics topics = source.read(request.backup(), request.choices().uploadedBefore);
         if (topics.all().stream().noneMatch(LostTopic::hasSegments)) {
             throw CommandException.refused("the catalogue has no segment of cluster " + lost.clusterId()
                     + " to restore. Check the bucket and its prefix, and run 'shelfmark repair' again");
@@ -77,7 +77,10 @@ record ClusterRestore(
                 request.kafka().write(nodeWriterJob(staging), context.stopped());
                 JsonFile.write(new ResultFile("--to", staging.resolve(Plan.FILE)), proposal.plan());
                 earlierCopies.forEach(catalogue::discard);
-                catalogue.handOver(lost, proposal.plan(), topics);
+                catalogue.handOver(
+                        lost,
+                        proposal.plan(),
+                        key -> topics.read(catalogue.store(), key, request.choices().uploadedBefore));
                 moveIntoPlace(staging);
             } finally {
                 Utils.delete(staging.toFile());

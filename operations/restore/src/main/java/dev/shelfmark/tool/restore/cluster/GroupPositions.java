@@ -23,6 +23,7 @@ final class GroupPositions {
     private final Set<String> savedIds;
     private final Map<String, Plan.Topic> topics;
     private final Map<TopicPartition, List<OffsetRange>> gaps;
+    private final Set<TopicPartition> withAnotherLog;
     private final Remarks remarks;
 
     GroupPositions(SettingsBackup backup, List<Plan.Topic> topics, List<Proposal.Row> rows, Remarks remarks) {
@@ -31,6 +32,10 @@ final class GroupPositions {
         this.gaps = rows.stream()
                 .collect(Collectors.toMap(
                         row -> row.partition().name(), row -> row.lost().gaps()));
+        this.withAnotherLog = rows.stream()
+                .filter(row -> !row.lost().isInBackup())
+                .map(row -> row.partition().name())
+                .collect(Collectors.toSet());
         this.remarks = remarks;
     }
 
@@ -59,7 +64,7 @@ final class GroupPositions {
         List<Position> planned = new ArrayList<>();
         for (Plan.Partition partition : topic.partitions()) {
             Position saved = usable.get(partition.number());
-            if (saved != null) {
+            if (saved != null && !withAnotherLog.contains(partition.name())) {
                 planned.add(withinLog(group, saved, partition));
             } else if (hadRestoredRecords(topic, partition)) {
                 remarks.note(

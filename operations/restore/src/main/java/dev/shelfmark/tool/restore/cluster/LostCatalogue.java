@@ -25,9 +25,11 @@ import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.console.Shell;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Checks that a lost cluster's catalogue is complete and no longer in use, and reads it. */
 final class LostCatalogue {
@@ -161,7 +163,7 @@ final class LostCatalogue {
     }
 
     /** Reads every partition that is not being deleted. Only a few partitions' segments are in memory at a time. */
-    LostTopics read(SettingsBackup backup) {
+    LostTopics read(SettingsBackup backup, @Nullable Instant uploadedBefore) {
         LostTopics topics = new LostTopics(backup, context.now());
         try (Workers workers = new Workers(THREADS, 4 * THREADS, context.stopped())) {
             for (ListedPartition partition : store.listing().partitions(lost.clusterId())) {
@@ -169,10 +171,7 @@ final class LostCatalogue {
                     PartitionKey key = partition.key();
                     workers.start(
                             () -> {
-                                topics.add(
-                                        partition,
-                                        TieredLog.read(store, key, topics.logStart(key)),
-                                        () -> allRows(key));
+                                topics.add(partition, topics.read(store, key, uploadedBefore), () -> allRows(key));
                                 return key;
                             },
                             done -> progress.showStatus(() -> "reading " + done));

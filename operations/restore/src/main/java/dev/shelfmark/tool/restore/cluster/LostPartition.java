@@ -3,6 +3,7 @@ package dev.shelfmark.tool.restore.cluster;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.restore.files.Plan;
 import dev.shelfmark.tool.restore.files.SettingsBackup;
+import dev.shelfmark.tool.storage.reader.LogChoice;
 import dev.shelfmark.tool.storage.reader.OffsetRange;
 import dev.shelfmark.tool.support.log.CountedLog;
 import dev.shelfmark.tool.support.log.ExpiredOffsets;
@@ -24,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  *     deleted them
  * @param gaps the offsets within the log that are not in any segment
  * @param uploadsMs when the log's segments were uploaded
+ * @param candidates see {@link TieredLog}
+ * @param isInBackup see {@link TieredLog}
  */
 record LostPartition(
         Plan.Log log,
@@ -31,7 +34,9 @@ record LostPartition(
         long missingFrom,
         List<OffsetRange> gaps,
         @Nullable SegmentRecord lastSegment,
-        LongSummaryStatistics uploadsMs) {
+        LongSummaryStatistics uploadsMs,
+        List<LogChoice.Candidate> candidates,
+        boolean isInBackup) {
 
     /** What the backup says about a partition of one of its topics. */
     record Saved(SettingsBackup.Log log, RetentionLimits retention, long takenAtMs) {}
@@ -65,7 +70,9 @@ record LostPartition(
                 tiered.lineage().last().orElse(null),
                 tiered.lineage().segments().stream()
                         .mapToLong(SegmentRecord::eventTimestampMs)
-                        .summaryStatistics());
+                        .summaryStatistics(),
+                tiered.candidates(),
+                tiered.isInBackup());
     }
 
     private static Plan.Log emptyAt(long offset, Plan.Log log) {
@@ -106,7 +113,14 @@ record LostPartition(
     /** Returns the partition of a compacted topic, which begins empty, whatever was tiered in the past. */
     LostPartition withoutSegments() {
         return new LostPartition(
-                emptyAt(saved.start(), log), saved, saved.start(), List.of(), null, new LongSummaryStatistics());
+                emptyAt(saved.start(), log),
+                saved,
+                saved.start(),
+                List.of(),
+                null,
+                new LongSummaryStatistics(),
+                List.of(),
+                true);
     }
 
     /** Returns the tiered offsets that are missing before the log's start. */

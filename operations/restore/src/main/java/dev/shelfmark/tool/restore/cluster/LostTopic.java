@@ -39,8 +39,9 @@ final class LostTopic {
 
     /** Adds a partition that the catalogue has. */
     void add(int number, TieredLog log, Supplier<List<SegmentRecord>> allRows) {
-        found.put(number, examine(number, log, allRows));
-        SettingsBackup.Log before = savedLog(number);
+        LostPartition partition = examine(number, log, allRows);
+        found.put(number, partition);
+        SettingsBackup.Log before = partition.saved();
         if (before.hasEnd()
                 && log.lineage().segments().stream()
                         .anyMatch(row -> row.eventTimestampMs() < backupMs && row.endOffset() >= before.end())) {
@@ -59,9 +60,11 @@ final class LostTopic {
     }
 
     private LostPartition examine(int number, TieredLog log, Supplier<List<SegmentRecord>> allRows) {
+        // A backup of another log has seen no record of this one.
+        SettingsBackup.Log offsets = log.isInBackup() ? savedLog(number) : new SettingsBackup.Log(0, 0);
         LostPartition.Saved before = saved == null
                 ? null
-                : new LostPartition.Saved(savedLog(number), PlannedSettings.savedRetention(saved), backupMs);
+                : new LostPartition.Saved(offsets, PlannedSettings.savedRetention(saved), backupMs);
         return LostPartition.of(log, before, allRows, now);
     }
 

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.restore.cluster;
 
+import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.TextualId;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The topics of the backup, joined by their ids with the partitions of the catalogue. Thread-safe. */
 final class LostTopics {
@@ -33,10 +35,19 @@ final class LostTopics {
         return !backup.equals(SettingsBackup.NONE);
     }
 
-    /** Returns the saved log start offset of a partition, or 0. */
-    long logStart(PartitionKey key) {
+    /**
+     * Reads the log that is to be restored of a partition.
+     *
+     * @param uploadedBefore chooses among the partition's logs, or is null for the newest
+     */
+    TieredLog read(CatalogueStore store, PartitionKey key, @Nullable Instant uploadedBefore) {
         LostTopic topic = byId.get(TextualId.of(key.topicId()));
-        return topic == null ? 0 : topic.savedLog(key.partition()).start();
+        return TieredLog.read(
+                store,
+                key,
+                uploadedBefore == null ? Long.MAX_VALUE : uploadedBefore.toEpochMilli(),
+                backup.takenAtMs(),
+                topic == null ? 0 : topic.savedLog(key.partition()).start());
     }
 
     /** Adds a partition that was found in the catalogue. */

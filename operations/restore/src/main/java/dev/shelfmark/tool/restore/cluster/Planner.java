@@ -5,6 +5,7 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.restore.files.JsonFile;
 import dev.shelfmark.tool.restore.files.Plan;
 import dev.shelfmark.tool.restore.files.SettingsBackup;
+import dev.shelfmark.tool.storage.reader.LogChoice;
 import dev.shelfmark.tool.storage.reader.OffsetRange;
 import dev.shelfmark.tool.support.cli.CommandKeys;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -124,6 +125,11 @@ final class Planner {
         if (topic.saved != null && source.missingFrom() > source.saved().start()) {
             remarks.note(
                     "partitions whose first records have expired",
+                    partition.name().toString());
+        }
+        if (!source.candidates().isEmpty()) {
+            remarks.note(
+                    "partitions that started again, and whose other logs are left out (" + LogChoice.GUIDE + ")",
                     partition.name().toString());
         }
         SegmentRecord last = source.lastSegment();

@@ -142,6 +142,9 @@ public final class RestoreClusterCommand extends ToolCommand {
         }
         lost.requireComplete(request.backup(), noBucketCheck, bucketOf(request.nodes()));
         ClusterRestore restore = ClusterRestore.plan(lost, rows, request, context());
+        if (choices.uploadedBefore == null) {
+            restore.proposal().requireOneLog(spec());
+        }
         show(restore.proposal(), request.backup());
         restore.earlierCopies()
                 .forEach(copy -> err().println("this replaces the unfinished restore " + copy.clusterId()

@@ -29,6 +29,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -113,8 +114,10 @@ public record RowTransfer(
     /**
      * Pauses tiered storage in the lost cluster, and registers the new one with the planned segments. The new cluster stays paused until
      * {@link #makeReady}.
+     *
+     * @param logs reads the planned log of one of the lost cluster's partitions
      */
-    void handOver(ClusterRecord lost, Plan plan, LostTopics topics) {
+    void handOver(ClusterRecord lost, Plan plan, Function<PartitionKey, TieredLog> logs) {
         put(
                 lost.clusterId(),
                 ClusterState.RECOVERING,
@@ -131,7 +134,7 @@ public record RowTransfer(
                 new SegmentCatalogue(store, CatalogueSettings.defaults(), CatalogueListener.NONE, unused -> {});
         try (Workers workers = new Workers(THREADS, 4 * THREADS, context.stopped())) {
             for (Plan.Partition partition : plan.tiered()) {
-                workers.start(() -> copy(plan, partition, topics, catalogue), copied -> {
+                workers.start(() -> copy(plan, partition, logs, catalogue), copied -> {
                     if (!copied) {
                         throw CommandException.refused(
                                 partition.name() + " changed during the restore, so a broker may still run");
@@ -147,10 +150,11 @@ public record RowTransfer(
     }
 
     /** Copies one partition's rows, and returns whether they match the plan. */
-    private boolean copy(Plan plan, Plan.Partition partition, LostTopics topics, SegmentCatalogue catalogue) {
+    private boolean copy(
+            Plan plan, Plan.Partition partition, Function<PartitionKey, TieredLog> logs, SegmentCatalogue catalogue) {
         UUID topicId = TextualId.parse(partition.topicId());
         PartitionKey lostKey = new PartitionKey(plan.lostClusterId(), topicId, partition.number());
-        TieredLog log = TieredLog.read(store, lostKey, topics.logStart(lostKey));
+        TieredLog log = logs.apply(lostKey);
         List<MetadataEvent> events = new ArrayList<>();
         for (SegmentRecord row : log.lineage().segments()) {
             events.add(new MetadataEvent.AddSegment(

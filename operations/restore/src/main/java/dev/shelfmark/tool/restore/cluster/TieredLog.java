@@ -6,7 +6,10 @@ import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
 import dev.shelfmark.tool.restore.files.Plan;
+import dev.shelfmark.tool.storage.reader.LogChoice;
 import dev.shelfmark.tool.storage.reader.ReconstructedLog;
+import dev.shelfmark.tool.storage.reader.SuccessiveLogs;
+import dev.shelfmark.tool.storage.reader.TopicRows;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.log.CountedLog;
 import java.util.HashMap;
@@ -15,8 +18,14 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.UUID;
 
-/** What the catalogue knows about a lost partition: its summary, and the log that its segments form. */
-record TieredLog(PartitionSummary summary, ReconstructedLog lineage) {
+/**
+ * What the catalogue knows about a lost partition: its summary, and the log that is to be restored.
+ *
+ * @param candidates the logs to choose from, oldest first, if the partition has had several
+ * @param isInBackup false if the partition had another of its logs when the backup was taken
+ */
+record TieredLog(
+        PartitionSummary summary, ReconstructedLog lineage, List<LogChoice.Candidate> candidates, boolean isInBackup) {
     /**
      * How much higher the new leader epoch is than the last tiered epoch. It has to be higher, because Kafka drops all
      * epochs of a log that are not below the leader's epoch. The margin also skips the epochs of records that were
@@ -24,12 +33,18 @@ record TieredLog(PartitionSummary summary, ReconstructedLog lineage) {
      */
     private static final int EPOCH_MARGIN = 1_000;
 
+    /** Describes a partition that has had one log. */
+    TieredLog(PartitionSummary summary, ReconstructedLog lineage) {
+        this(summary, lineage, List.of(), true);
+    }
+
     /**
      * Reads a partition's live segments.
      *
-     * @param logStart records below this offset are known to be deleted
+     * @param timeMs chooses the log if the partition has had several
+     * @param savedStart the backup's log start offset, below which records are known to be deleted
      */
-    static TieredLog read(CatalogueStore store, PartitionKey key, long logStart) {
+    static TieredLog read(CatalogueStore store, PartitionKey key, long timeMs, long backupMs, long savedStart) {
         Map<UUID, SegmentRecord> rows = new HashMap<>();
         PartitionSummary summary = store.read(key, new Selection.All(), row -> rows.put(row.segmentId(), row));
         rows.values().removeIf(row -> !row.state().live());
@@ -38,7 +53,29 @@ record TieredLog(PartitionSummary summary, ReconstructedLog lineage) {
                     + " segments of " + summary.topicName() + "-" + key.partition()
                     + "; run 'shelfmark repair' with the bucket first");
         }
-        return new TieredLog(summary, new ReconstructedLog(rows.values(), logStart));
+        List<SuccessiveLogs.Log> logs =
+                TopicRows.logs(store.listing(), key, rows.values()).notServed(SegmentRecord::finished);
+        if (logs.size() <= 1) {
+            return new TieredLog(summary, new ReconstructedLog(rows.values(), savedStart));
+        }
+        SuccessiveLogs.Log chosen = logAt(timeMs, logs);
+        // A backup has no leader epochs, so only its time says which log its offsets belong to.
+        boolean isInBackup = chosen.period().equals(logAt(backupMs, logs).period());
+        return new TieredLog(
+                summary,
+                new ReconstructedLog(chosen.rows(), isInBackup ? savedStart : 0),
+                logs.stream()
+                        .map(log -> LogChoice.Candidate.of(summary.topicName() + "-" + key.partition(), log))
+                        .toList(),
+                isInBackup);
+    }
+
+    /** The oldest log may have begun long before its first live segment, so it also stands for all earlier times. */
+    private static SuccessiveLogs.Log logAt(long timeMs, List<SuccessiveLogs.Log> logs) {
+        return logs.stream()
+                .filter(log -> log.period().includes(timeMs))
+                .findFirst()
+                .orElse(logs.get(0));
     }
 
     /** Returns the log that the new brokers start with. */

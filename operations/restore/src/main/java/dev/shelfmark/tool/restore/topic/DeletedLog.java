@@ -2,7 +2,6 @@ package dev.shelfmark.tool.restore.topic;
 
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
-import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.storage.reader.OffsetRange;
 import dev.shelfmark.tool.storage.reader.ReconstructedLog;
@@ -11,24 +10,20 @@ import dev.shelfmark.tool.storage.reader.RemoteStorage;
 import dev.shelfmark.tool.storage.reader.SegmentFault;
 import dev.shelfmark.tool.storage.reader.SegmentIndexes;
 import dev.shelfmark.tool.storage.reader.TieredLogReader;
-import dev.shelfmark.tool.storage.reader.TopicRows;
 import dev.shelfmark.tool.support.kafka.LogRange;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.UUID;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tiered records of a partition that brokers no longer serve, because of retention or the topic's deletion.
+ * The tiered records of a partition that brokers no longer serve, because of retention, the topic's deletion, or
+ * the loss of its disks.
  *
  * @param slices the whole tiered log, because a deleted record's transaction may end in a live segment
- * @param end the first offset that the brokers still serve, or {@code Long.MAX_VALUE} if the partition is gone
+ * @param end the first offset that the brokers still serve, or {@code Long.MAX_VALUE} if they serve none of this log
  * @param abandoned the segments with records that the brokers no longer serve, but that we cannot copy either, because
  *     the log has been truncated since and has given their offsets to other records
  */
@@ -36,25 +31,9 @@ record DeletedLog(
         ListedPartition partition, List<ReconstructedLog.Slice> slices, long end, List<SegmentRecord> abandoned) {
 
     /**
-     * Reads a partition's live and deleted rows, without those of uploads that never finished.
+     * Reconstructs one log from its rows.
      *
-     * @param deletedSince segments that were deleted before this time are left out
-     */
-    static List<SegmentRecord> readRows(CatalogueListing listing, ListedPartition partition, Instant deletedSince) {
-        Map<UUID, SegmentRecord> rows = new HashMap<>();
-        // Live rows first, so that a row that is deleted between the two reads is not missed.
-        TopicRows.live(listing, partition).forEach(row -> rows.put(row.segmentId(), row));
-        listing.segments(partition.key(), CatalogueListing.Kept.DELETED).forEach(row -> rows.put(row.segmentId(), row));
-        return rows.values().stream()
-                .filter(row -> row.finishedVersion() != 0)
-                .filter(row -> row.finished() || row.eventTimestampMs() >= deletedSince.toEpochMilli())
-                .toList();
-    }
-
-    /**
-     * Reconstructs the log from its rows.
-     *
-     * @param served null if the partition is gone. It must have been fetched after the rows were read, or a segment
+     * @param served null if no broker serves the log. It must have been fetched after the rows were read, or a segment
      *     that expired in between would look abandoned
      */
     static DeletedLog of(ListedPartition partition, List<SegmentRecord> rows, @Nullable LogRange served) {
@@ -68,16 +47,16 @@ record DeletedLog(
         long end = served == null ? Long.MAX_VALUE : served.start();
         List<SegmentRecord> abandoned = rows.stream()
                 .filter(row -> !row.finished() || row.endOffset() < end)
-                .filter(row -> !lineage.endsInLog(row) || (served != null && isFromEarlierLog(row, served)))
+                .filter(row -> !lineage.endsInLog(row) || (served != null && isDisplaced(row, served)))
                 .toList();
         return new DeletedLog(partition, lineage.slices(), end, abandoned);
     }
 
     /**
      * Whether a segment reaches into the offsets that the leader serves, but is older than the log's first leader epoch.
-     * That is how a partition that has started again looks before its first upload. An unknown epoch counts as newer.
+     * That is how an unclean election looks before the new leader's first upload. An unknown epoch counts as newer.
      */
-    private static boolean isFromEarlierLog(SegmentRecord row, LogRange served) {
+    private static boolean isDisplaced(SegmentRecord row, LogRange served) {
         return row.endOffset() >= served.start()
                 && (served.leaderEpoch() < 0 || row.leaderEpochs().lastEpoch() < served.leaderEpoch());
     }
@@ -130,7 +109,7 @@ record DeletedLog(
                 storage, partition, slices, RecordSelection.committed(new OffsetRange(from, end)), beforeEachBatch);
     }
 
-    /** Whether the partition still exists, so that brokers may upload more of it. */
+    /** Whether brokers still serve the log, so that they may upload more of it. */
     boolean isServed() {
         return end != Long.MAX_VALUE;
     }

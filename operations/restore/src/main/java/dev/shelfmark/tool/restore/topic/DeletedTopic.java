@@ -13,13 +13,13 @@ import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.listing.CatalogueReader;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * The records of one topic that brokers no longer serve.
@@ -31,15 +31,14 @@ import java.util.stream.Collectors;
 record DeletedTopic(List<DeletedLog> logs, int partitions, boolean hasAbandonedSegments) {
 
     /**
-     * Finds the selected topic. If several topics have had its name, those without deleted records are ignored.
-     *
-     * @param deletedSince segments that were deleted before this time are left out
+     * Finds what could be copied of the selected topic. If several topics have had its name, those without such records
+     * are ignored.
      */
-    static DeletedTopic find(
+    static Sources findSources(
             CatalogueReader catalogue,
             Brokers cluster,
             PartitionFilter filter,
-            Instant deletedSince,
+            Sources.Wanted wanted,
             ToolContext context,
             Messages messages) {
         PartitionFilter ofCluster = new PartitionFilter(
@@ -48,35 +47,53 @@ record DeletedTopic(List<DeletedLog> logs, int partitions, boolean hasAbandonedS
                 filter.partitions());
         Map<UUID, List<ListedPartition>> topics = catalogue.partitions(ofCluster, List.of()).stream()
                 .collect(Collectors.groupingBy(partition -> partition.key().topicId()));
-        List<DeletedLog> all = new ArrayList<>();
+        List<Sources> all = new ArrayList<>();
         for (List<ListedPartition> partitions : topics.values()) {
             Map<ListedPartition, List<SegmentRecord>> rows = Maps.toMap(partitions, partition -> {
                 context.requireRunning();
-                return DeletedLog.readRows(catalogue.listing(), partition, deletedSince);
+                return TopicRows.withDeleted(
+                        catalogue.listing(), partition.key(), TopicRows.live(catalogue.listing(), partition));
             });
             Map<Integer, LogRange> served = TopicRows.logRanges(cluster, partitions);
-            rows.forEach((partition, itsRows) -> all.add(
-                    DeletedLog.of(partition, itsRows, served.get(partition.key().partition()))));
+            Sources sources = new Sources(wanted);
+            rows.forEach((partition, itsRows) ->
+                    sources.add(partition, itsRows, served.get(partition.key().partition())));
+            all.add(sources);
         }
         if (catalogue.unreadableRows() > 0) {
             throw CommandException.refused(
                     "the topic may have partitions whose rows cannot be read; run 'shelfmark check'");
         }
-        all.stream().filter(log -> !log.abandoned().isEmpty()).forEach(log -> messages.warning(describeAbandoned(log)));
-        List<DeletedLog> logs =
-                all.stream().filter(log -> !log.deleted().isEmpty()).toList();
-        if (logs.isEmpty()) {
+        List<Sources> usable = all.stream().filter(Sources::hasRecords).toList();
+        if (usable.isEmpty()) {
+            all.forEach(sources -> warnOfAbandoned(sources.served(), messages));
             throw CommandException.refused(filter + " has no deleted segments that the command can copy. It copies"
-                    + " only the offsets below the log start offset, and the catalogue keeps their rows only for"
-                    + " deleted.segments.retention.ms");
+                    + " only the offsets below the log start offset, or the earlier log of a partition that has started"
+                    + " again, and the catalogue keeps deleted rows only for deleted.segments.retention.ms");
         }
-        TopicRows.requireOneTopic(logs.stream().map(DeletedLog::partition).toList());
-        UUID id = logs.get(0).partition().key().topicId();
-        all.removeIf(log -> !log.partition().key().topicId().equals(id));
+        TopicRows.requireOneTopic(
+                usable.stream().map(sources -> sources.partitions().get(0)).toList());
+        return usable.get(0);
+    }
+
+    /** Chooses among the sources, and warns of the records that cannot be copied. */
+    static DeletedTopic of(Sources sources, CommandSpec command, Messages messages) {
+        List<DeletedLog> chosen = sources.choose(command, messages);
+        warnOfAbandoned(chosen, messages);
+        int lastPartition = sources.partitions().stream()
+                .mapToInt(partition -> partition.key().partition())
+                .max()
+                .orElseThrow();
         return new DeletedTopic(
-                logs,
-                all.stream().mapToInt(DeletedLog::number).max().orElseThrow() + 1,
-                all.stream().anyMatch(log -> !log.abandoned().isEmpty()));
+                chosen.stream().filter(log -> !log.deleted().isEmpty()).toList(),
+                lastPartition + 1,
+                chosen.stream().anyMatch(log -> !log.abandoned().isEmpty()));
+    }
+
+    private static void warnOfAbandoned(List<DeletedLog> logs, Messages messages) {
+        logs.stream()
+                .filter(log -> !log.abandoned().isEmpty())
+                .forEach(log -> messages.warning(describeAbandoned(log)));
     }
 
     private static String describeAbandoned(DeletedLog log) {
@@ -90,8 +107,6 @@ record DeletedTopic(List<DeletedLog> logs, int partitions, boolean hasAbandonedS
         return "records in " + Formats.count(rows.size(), "segment") + " of " + log.name() + " (topic id "
                 + TextualId.of(log.partition().key().topicId()) + ", offsets " + first + " to " + last
                 + ", up to leader epoch " + epoch
-                + ") cannot be copied, because the log has lost them, for example to an"
-                + " empty replica or in an unclean election. To read them, see"
-                + " docs/guides/restore-topic.md#a-partition-has-started-again";
+                + ") cannot be copied, because an unclean election has given their offsets to other records";
     }
 }

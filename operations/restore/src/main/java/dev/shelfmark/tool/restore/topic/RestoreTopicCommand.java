@@ -4,6 +4,7 @@ import dev.shelfmark.store.TextualId;
 import dev.shelfmark.tool.storage.bucket.AivenSettings;
 import dev.shelfmark.tool.storage.bucket.S3Bucket;
 import dev.shelfmark.tool.storage.bucket.SegmentLayout;
+import dev.shelfmark.tool.storage.reader.LogChoice;
 import dev.shelfmark.tool.storage.reader.OffsetRange;
 import dev.shelfmark.tool.storage.reader.PluginOptions;
 import dev.shelfmark.tool.storage.reader.RemoteStorage;
@@ -36,14 +37,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code shelfmark restore topic}: copies the records of deleted segments into a new topic. */
+/** {@code shelfmark restore topic}: copies tiered records that brokers no longer serve into a new topic. */
 @Command(
         name = "topic",
         description = {
             "Copies the tiered records of a deleted topic into a new topic. The records keep their"
                     + " partitions, keys, headers and timestamps, but get new offsets. If the topic still"
-                    + " exists, the command copies the records that retention has deleted.",
-            "This only works if the bucket has kept the deleted objects. On S3 the command can"
+                    + " exists, the command copies the records that retention has deleted, or the earlier log of"
+                    + " partitions that have started again after their disks were lost.",
+            "Deleted records come back only if the bucket has kept their objects. On S3 the command can"
                     + " undelete them, and on other storage it lists them for you. Without --yes, it only"
                     + " shows the plan. If the command is interrupted, run it again. See"
                     + " docs/guides/restore-topic.md for the steps."
@@ -80,11 +82,18 @@ public final class RestoreTopicCommand extends InspectCommand {
     private String to = "";
 
     @Option(
-            names = "--deleted-since",
+            names = Sources.DELETED_SINCE,
             paramLabel = "TIME",
             description = "Leave out segments that were deleted before this time, such as 2026-05-03T10:00:00Z. Give"
                     + " the same time in every run, and avoid an age such as 2h, which means a later time in each.")
-    private Instant deletedSince = Instant.EPOCH;
+    private @Nullable Instant deletedSince;
+
+    @Option(
+            names = LogChoice.OPTION,
+            paramLabel = "TIME",
+            description = "If partitions have started again, copy the whole log that each had at this time, such as the"
+                    + " time when the disks were lost. If there is a choice, the command prints a time for each log.")
+    private @Nullable Instant uploadedBefore;
 
     @Option(
             names = "--objects",
@@ -185,7 +194,9 @@ public final class RestoreTopicCommand extends InspectCommand {
     private DeletedTopic findDeleted(CatalogueReader catalogue) {
         try (Brokers cluster = context().brokers().connect(brokerOptions().required())) {
             cluster.requireReleaseFor("'shelfmark restore topic'");
-            return DeletedTopic.find(catalogue, cluster, filter(), deletedSince, context(), progress());
+            Sources.Wanted wanted = new Sources.Wanted(deletedSince, uploadedBefore);
+            Sources sources = DeletedTopic.findSources(catalogue, cluster, filter(), wanted, context(), progress());
+            return DeletedTopic.of(sources, spec(), progress());
         }
     }
 

@@ -122,6 +122,10 @@ class RestoreClusterCommandTest {
                         .build()));
         Stream.of(states)
                 .forEach(state -> events.add(new MetadataEvent.UpdateSegment(id, state, null, actor, eventMs)));
+        write(key, topic, events);
+    }
+
+    private void write(PartitionKey key, String topic, List<MetadataEvent> events) {
         new SegmentCatalogue(shell.store(), CatalogueSettings.defaults(), CatalogueListener.NONE, Runnable::run)
                 .writer()
                 .write(key, topic, events, Deadline.in(Duration.ofMinutes(1)));
@@ -684,6 +688,74 @@ class RestoreClusterCommandTest {
 
         assertThat(accepted.out()).containsIgnoringWhitespaces("\"lostAtLeast\": 321");
         run(backup, "--accept-later-start").exits(1);
+    }
+
+    /** Uploads segments of 100 offsets to "payments". */
+    private void tierPayments(int epoch, long uploadedMs, long... starts) {
+        for (long start : starts) {
+            UUID id = UUID.randomUUID();
+            write(
+                    PAYMENTS,
+                    "payments",
+                    List.of(
+                            new MetadataEvent.AddSegment(
+                                    SegmentRecord.builder(id, start, start + 99, LeaderEpochs.of(epoch, start))
+                                            .build()),
+                            new MetadataEvent.UpdateSegment(
+                                    id, SegmentState.COPY_SEGMENT_FINISHED, null, actor, uploadedMs)));
+        }
+    }
+
+    /** Runs each command that a refusal has printed. */
+    private List<Shell.Result> follow(Shell.Result refusal) {
+        return refusal.exits(1)
+                .err()
+                .lines()
+                .map(String::strip)
+                .filter(line -> line.startsWith("shelfmark restore cluster"))
+                .map(line -> shell.run(line.substring("shelfmark ".length()).split(" ", -1)))
+                .toList();
+    }
+
+    @Test
+    void eachLogOfAPartitionThatHasStartedAgainGetsItsCommand() {
+        tierPayments(0, BACKUP_MS - 1, 500, 600, 700);
+        tierPayments(1, 10_000, 0, 100);
+        tierPayments(2, 20_000, 0);
+        groups.put("billing", List.of(new SettingsBackup.Position("payments", 0, 850, 0, "")));
+        String backup = backupOfPayments(new SettingsBackup.Log(550, 850, 800));
+
+        List<Shell.Result> plans = follow(run(backup, "--output=csv", "--columns=topic,startOffset,nextOffset"));
+
+        assertThat(plans)
+                .map(plan ->
+                        String.join(" ", plan.exits(0).out().lines().skip(1).toList()))
+                .containsExactly(
+                        "orders,0,100 payments,550,800", "orders,0,100 payments,0,200", "orders,0,100 payments,0,100");
+        assertThat(plans.get(0).err()).contains("other logs are left out", "had already read some of the lost records");
+        assertThat(plans.get(1).err()).contains("groups that start at the beginning of some partitions");
+        run(backup, "--exclude=payments").exits(0);
+    }
+
+    /** The new log has outgrown the old one, so the backup's offsets look plausible. */
+    @Test
+    void aBackupOfALaterLogDoesNotPassForOneOfTheEarlierLog() {
+        tierPayments(0, 100, 0);
+        tierPayments(1, 200, 0, 100);
+        String backup = backupOfPayments(new SettingsBackup.Log(0, 250, 200));
+
+        List<Shell.Result> plans = follow(run(backup));
+
+        assertThat(plans.get(0).exits(1).err()).contains("may date from after the loss", "--trust-backup");
+        plans.get(1).exits(0);
+    }
+
+    @Test
+    void anUncleanElectionLeavesOneLog() {
+        tierPayments(0, 100, 0, 100, 200);
+        tierPayments(1, 200, 100);
+
+        assertThat(run("--output=json").exits(0).values("nextOffset")).containsExactly("100", "200");
     }
 
     private String backupOfPayments() {

@@ -98,23 +98,98 @@ final class RestoreTopicPlanTest {
         assertThat(plan("").exits(0).out().lines()).contains("0,1,1,0");
     }
 
-    @Test
-    void namesTheSegmentsOfAPartitionThatHasStartedAgain() throws IOException {
-        deleted(Duration.ofHours(1));
-        deleted(Duration.ofHours(1));
-        orders.shell.topic(orders.rows.key().topicId(), "orders", -1);
-        orders.shell.logStart("orders", 0, 0, 1);
-        String[] warning = {"2 segments of orders-0", "offsets 0 to 3", "leader epoch 0", "#a-partition-has-started"};
+    /** Uploads a segment of two records for each of these times. */
+    private void uploaded(int... hoursAgo) throws IOException {
+        for (int hours : hoursAgo) {
+            long timeMs = Shell.NOW.minus(Duration.ofHours(hours)).toEpochMilli();
+            orders.write(1).upload(row -> row.finishedVersion(1).eventTimestampMs(timeMs));
+        }
+    }
 
-        assertThat(plan("").exits(1).err()).contains(warning).contains("no deleted segments that the command can copy");
+    private void leaderStartsAt(long offset, int epoch) {
+        orders.shell.topic(orders.rows.key().topicId(), "orders", -1);
+        orders.shell.logStart("orders", 0, offset, epoch);
+    }
+
+    /** Runs each command that a refusal has printed, and returns the row of each plan. */
+    private List<String> follow(Shell.Result refusal) {
+        return refusal.exits(1)
+                .err()
+                .lines()
+                .map(String::strip)
+                .filter(line -> line.startsWith("shelfmark restore topic"))
+                .map(line ->
+                        orders.shell.run(line.substring("shelfmark ".length()).split(" ", -1)))
+                .map(result -> result.out().lines().skip(1).findFirst().orElseGet(result::err))
+                .toList();
+    }
+
+    @Test
+    void theEarlierLogNeedsNoOptionWhetherOrNotTheNewOneIsTiered() throws IOException {
+        uploaded(9, 8, 7);
+        leaderStartsAt(0, 1);
+
+        assertThat(plan(withoutKafka()).exits(PASSED).out().lines()).contains("0,5,0,0");
+
+        orders.elect(0, 0);
+        uploaded(2);
+        Shell.Result result = plan(withoutKafka()).exits(PASSED);
+
+        assertThat(result.out().lines()).contains("0,5,0,0");
+        assertThat(result.notes()).singleElement().asString().contains("orders-0 started again", "lost-disks.md");
+    }
+
+    @Test
+    void whatHadExpiredOfTheEarlierLogIsCopiedOnlyOnRequest() throws IOException {
+        deleted(Duration.ofDays(2));
+        uploaded(9, 8);
+        leaderStartsAt(0, 1);
+
+        Shell.Result result = plan(withoutKafka()).exits(PASSED);
+
+        assertThat(result.out().lines()).contains("2,5,0,0");
+        assertThat(result.notes()).anyMatch(note -> note.contains("add --deleted-since"));
+        assertThat(plan(" --deleted-since 3d").exits(0).out().lines()).contains("0,5,1,0");
+    }
+
+    @Test
+    void eachOfSeveralLogsGetsItsCommand() throws IOException {
+        uploaded(9, 8, 7);
+        orders.elect(0, 0);
+        uploaded(5, 4);
+        leaderStartsAt(0, 2);
+
+        assertThat(follow(plan(withoutKafka()))).containsExactly("0,5,0,0", "0,3,0,0");
+
+        orders.elect(0, 0);
+        deleted(Duration.ofMinutes(1));
+        uploaded(1);
+        leaderStartsAt(2, 2);
+
+        assertThat(follow(plan(withoutKafka()))).containsExactly("0,5,0,0", "0,3,0,0", "0,1,1,0");
+        assertThat(plan(withoutKafka() + " --uploaded-before 6h").out().lines()).contains("0,5,0,0");
+        assertThat(plan(withoutKafka() + " --uploaded-before 3h").out().lines()).contains("0,3,0,0");
+        assertThat(plan(" --uploaded-before 10h").exits(1).err()).contains("Leave out --uploaded-before");
+        assertThat(plan(" --deleted-since 1h").exits(0).notes())
+                .singleElement()
+                .asString()
+                .contains("the earlier log of orders-0 is not copied");
+    }
+
+    /** Brokers with an older plugin have deleted it, or the operator has retired it too early. */
+    @Test
+    void anEarlierLogThatWasDeletedCanBeUndeleted() throws IOException {
+        deleted(Duration.ofHours(2));
+        deleted(Duration.ofHours(2));
+        leaderStartsAt(0, 1);
+
+        assertThat(plan("").exits(0).out().lines()).contains("0,3,2,0");
 
         orders.elect(0, 0);
         deleted(Duration.ofMinutes(1));
         orders.shell.brokers.topics.clear();
-        Shell.Result afterTheTopicsDeletion = plan("").exits(0);
 
-        assertThat(afterTheTopicsDeletion.out().lines()).contains("0,1,1,0");
-        assertThat(afterTheTopicsDeletion.err()).contains(warning);
+        assertThat(follow(plan(""))).containsExactly("0,3,2,0", "0,1,1,0");
     }
 
     /** Kafka deletes the segments of a topic whose tiering is turned off, even if their records are still on disk. */
@@ -257,7 +332,7 @@ final class RestoreTopicPlanTest {
     @Test
     void segmentsThatCannotBeCopiedStopTheCopyOfTheOthers() throws IOException {
         orders.write(2).upload(row -> row.finishedVersion(1));
-        orders.elect(0, 0).write(1).upload(row -> row.finishedVersion(2));
+        orders.elect(2, 2).write(1).upload(row -> row.finishedVersion(2));
 
         assertThat(plan(withoutKafka()).exits(1).err()).contains("1 segment of orders-0", "add --skip-missing");
         plan(withoutKafka() + " --skip-missing").exits(PASSED);

@@ -2,6 +2,7 @@ package dev.shelfmark.tool.storage.reader;
 
 import dev.shelfmark.catalogue.rules.DeletionMark;
 import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
@@ -12,6 +13,7 @@ import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +71,29 @@ public final class TopicRows {
                     + "; run 'shelfmark repair' with the bucket first");
         }
         return live;
+    }
+
+    /**
+     * Adds a partition's deleted rows to its live ones.
+     *
+     * @param live must have been read first, so that a row that is deleted between the two reads is not missed
+     */
+    public static List<SegmentRecord> withDeleted(
+            CatalogueListing listing, PartitionKey key, Collection<SegmentRecord> live) {
+        Map<UUID, SegmentRecord> rows = new HashMap<>();
+        live.forEach(row -> rows.put(row.segmentId(), row));
+        listing.segments(key, CatalogueListing.Kept.DELETED).forEach(row -> rows.put(row.segmentId(), row));
+        return List.copyOf(rows.values());
+    }
+
+    /**
+     * Splits a partition's rows into its logs, for a command that reads only live segments. Deleted rows matter to it
+     * only if a live segment lies outside the newest log, so most partitions are spared reading them.
+     */
+    public static SuccessiveLogs logs(CatalogueListing listing, PartitionKey key, Collection<SegmentRecord> live) {
+        ReconstructedLog newest = new ReconstructedLog(live, 0);
+        boolean isOneLog = live.stream().filter(SegmentRecord::finished).allMatch(newest::endsInLog);
+        return SuccessiveLogs.of(isOneLog ? live : withDeleted(listing, key, live));
     }
 
     /**
