@@ -37,7 +37,6 @@ import dev.shelfmark.tool.support.failure.Secrets;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.KafkaBrokers;
 import java.io.BufferedOutputStream;
-import java.io.BufferedReader;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -187,8 +186,7 @@ public final class Shelfmark extends RootCommand {
     /** The launcher says whether both the input and the error stream are terminals. */
     private static Optional<Keyboard> keyboard() {
         return Boolean.getBoolean("shelfmark.interactive")
-                ? Optional.of(
-                        new Keyboard(new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset()))))
+                ? Optional.of(new Keyboard(new InputStreamReader(System.in, Charset.defaultCharset())))
                 : Optional.empty();
     }
 

@@ -45,14 +45,28 @@ import java.util.function.Supplier;
  * Implements the administrative operations of the {@code shelfmark} command on DynamoDB, such as creating the table,
  * writing cluster records and starting an import.
  */
-record DynamoDbAdministration(
-        DynamoDbTable table, ClusterTable clusterTable, CoordinationTable coordinationTable, PartitionWriter writer)
-        implements StoreAdministration {
+final class DynamoDbAdministration implements StoreAdministration {
 
     /** How long to wait for a new table to become active and for its settings to be applied. */
     private static final Duration MIGRATE_TIMEOUT = Duration.ofMinutes(5);
 
     private static final int DELETED_AT_ONCE = 100;
+
+    private final DynamoDbTable table;
+    private final ClusterTable clusterTable;
+    private final CoordinationTable coordinationTable;
+    private final PartitionWriter writer;
+
+    DynamoDbAdministration(
+            DynamoDbTable table,
+            ClusterTable clusterTable,
+            CoordinationTable coordinationTable,
+            PartitionWriter writer) {
+        this.table = table;
+        this.clusterTable = clusterTable;
+        this.coordinationTable = coordinationTable;
+        this.writer = writer;
+    }
 
     @Override
     public List<String> migrate() {

@@ -40,9 +40,20 @@ import java.util.function.UnaryOperator;
  * connections, and its changes require the privileges of the schema's owner, or of an administrator in the case of
  * creating roles.
  */
-record JdbcAdministration(
-        Database database, ClusterDao clusterDao, CoordinationDao coordinationDao, CatalogueListing listing)
-        implements StoreAdministration {
+final class JdbcAdministration implements StoreAdministration {
+
+    private final Database database;
+    private final ClusterDao clusterDao;
+    private final CoordinationDao coordinationDao;
+    private final CatalogueListing listing;
+
+    JdbcAdministration(
+            Database database, ClusterDao clusterDao, CoordinationDao coordinationDao, CatalogueListing listing) {
+        this.database = database;
+        this.clusterDao = clusterDao;
+        this.coordinationDao = coordinationDao;
+        this.listing = listing;
+    }
 
     @Override
     public List<String> migrate() {

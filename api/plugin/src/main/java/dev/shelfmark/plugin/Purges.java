@@ -13,12 +13,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Periodically removes expired history and the expired rows of deleted segments, in small batches. */
-record Purges(
-        RlmmConfig config, CatalogueStore store, CallGate gate, ScheduledExecutorService background, Ticker ticker) {
+final class Purges {
 
     private static final Logger LOG = LoggerFactory.getLogger(Purges.class);
     private static final int PURGE_BATCH = 1_000;
     private static final int PURGE_BATCHES_AT_ONCE = 100;
+
+    private final RlmmConfig config;
+    private final CatalogueStore store;
+    private final CallGate gate;
+    private final ScheduledExecutorService background;
+    private final Ticker ticker;
+
+    Purges(RlmmConfig config, CatalogueStore store, CallGate gate, ScheduledExecutorService background, Ticker ticker) {
+        this.config = config;
+        this.store = store;
+        this.gate = gate;
+        this.background = background;
+        this.ticker = ticker;
+    }
 
     /** Schedules the purges after a random initial delay, so that brokers started together do not purge together. */
     void start() {

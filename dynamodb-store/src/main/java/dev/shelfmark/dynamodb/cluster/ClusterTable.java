@@ -46,7 +46,13 @@ import java.util.Optional;
  * safeguardsOff         "JOURNAL: the disk is full", one line per safeguard
  * </pre>
  */
-public record ClusterTable(DynamoDbTable table) {
+public final class ClusterTable {
+
+    private final DynamoDbTable table;
+
+    public ClusterTable(DynamoDbTable table) {
+        this.table = table;
+    }
 
     /** Reads a cluster's record; empty if the cluster is not registered. */
     public Optional<ClusterRecord> get(String clusterId) {

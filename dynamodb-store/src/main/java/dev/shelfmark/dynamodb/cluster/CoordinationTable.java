@@ -36,13 +36,19 @@ import org.jspecify.annotations.Nullable;
  * repairLockPartitions  [], may be missing
  * </pre>
  */
-public record CoordinationTable(DynamoDbTable table) {
+public final class CoordinationTable {
 
     private static final String CATALOGUE = "CATALOGUE";
     private static final String ID = "id";
     private static final String REPLACES = "replaces";
     private static final String COUNTER = "counter";
     private static final String REGISTRATION_PREFIX = "REGISTRATION#";
+
+    private final DynamoDbTable table;
+
+    public CoordinationTable(DynamoDbTable table) {
+        this.table = table;
+    }
 
     /** Reads the whole coordination state with one strongly consistent query; empty if the catalogue has no id. */
     public Optional<CoordinationState> find(String clusterId) {

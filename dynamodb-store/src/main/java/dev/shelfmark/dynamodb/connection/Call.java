@@ -30,13 +30,8 @@ import software.amazon.awssdk.services.dynamodb.model.WriteRequest;
 /**
  * One operation on the table, such as a read or a commit, which may consist of several requests with a common deadline.
  * Its methods use strongly consistent reads, and report the consumed capacity to the store's listener.
- *
- * @param operation the name under which the call appears in metrics, from a small fixed set
- * @param about a description for error messages, such as {@code commit to ...}
- * @param changes whether the operation writes, in which case a lost answer leaves the outcome unknown
- * @param deadline the time limit for all requests, including retries
  */
-public record Call(DynamoDbTable table, String operation, String about, boolean changes, Deadline deadline) {
+public final class Call {
 
     /** DynamoDB's limit on the actions of a transaction. */
     public static final int MAX_ACTIONS = 100;
@@ -46,6 +41,46 @@ public record Call(DynamoDbTable table, String operation, String about, boolean 
 
     /** DynamoDB's limit on the writes in one BatchWriteItem. */
     private static final int WRITE_BATCH = 25;
+
+    private final DynamoDbTable table;
+    private final String operation;
+    private final String about;
+    private final boolean changes;
+    private final Deadline deadline;
+
+    /**
+     * @param operation the name under which the call appears in metrics, from a small fixed set
+     * @param about a description for error messages, such as {@code commit to ...}
+     * @param changes whether the operation writes, in which case a lost answer leaves the outcome unknown
+     * @param deadline the time limit for all requests, including retries
+     */
+    public Call(DynamoDbTable table, String operation, String about, boolean changes, Deadline deadline) {
+        this.table = table;
+        this.operation = operation;
+        this.about = about;
+        this.changes = changes;
+        this.deadline = deadline;
+    }
+
+    public DynamoDbTable table() {
+        return table;
+    }
+
+    String operation() {
+        return operation;
+    }
+
+    public String about() {
+        return about;
+    }
+
+    boolean changes() {
+        return changes;
+    }
+
+    public Deadline deadline() {
+        return deadline;
+    }
 
     /** Returns the item with this partition key and sort key, if it exists. */
     public Optional<Item> get(String pk, String sk) {

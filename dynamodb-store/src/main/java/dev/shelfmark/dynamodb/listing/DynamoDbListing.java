@@ -53,8 +53,7 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
  * <p>DynamoDB bills a filtered query for every item that it examines. A caller that wants both live and deleted
  * segments, in any order, therefore gets them {@linkplain #allSegments in one pass} over the table.
  */
-public record DynamoDbListing(CatalogueStore store, DynamoDbTable table, ParallelReads parallel)
-        implements CatalogueListing {
+public final class DynamoDbListing implements CatalogueListing {
 
     /**
      * How many times to look for a missing summary. A new partition's registry item and its summary are written in one
@@ -64,6 +63,16 @@ public record DynamoDbListing(CatalogueStore store, DynamoDbTable table, Paralle
 
     /** Selects everything that is not in the index of live segments, so that each segment is in one listing, whatever its state. */
     private static final String NOT_LIVE = "attribute_not_exists(#position)";
+
+    private final CatalogueStore store;
+    private final DynamoDbTable table;
+    private final ParallelReads parallel;
+
+    public DynamoDbListing(CatalogueStore store, DynamoDbTable table, ParallelReads parallel) {
+        this.store = store;
+        this.table = table;
+        this.parallel = parallel;
+    }
 
     @Override
     public void verify() {

@@ -23,7 +23,15 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
  * Deletes a partition's unreadable items on behalf of {@code repair}. If that leaves a registered partition without a
  * summary, we write an empty summary, which {@code repair} then corrects by counting the segments.
  */
-public record UnreadableItems(DynamoDbTable table, PartitionKey key) {
+public final class UnreadableItems {
+
+    private final DynamoDbTable table;
+    private final PartitionKey key;
+
+    public UnreadableItems(DynamoDbTable table, PartitionKey key) {
+        this.table = table;
+        this.key = key;
+    }
 
     public void discard() {
         String partition = ItemKeys.partition(key);

@@ -37,13 +37,21 @@ import java.util.function.IntFunction;
  * has the expected version and stamp, which fences all other writers. A new segment is put on the condition that it
  * does not exist yet, and the other actions need no condition.
  */
-public record PartitionWriter(DynamoDbTable table, Retention retention) {
+public final class PartitionWriter {
 
     /**
      * A transaction has at most 100 actions. This limit leaves four of them for the summary, the registry item, the
      * history and one highest-offsets item.
      */
     public static final int MAX_SEGMENTS = 96;
+
+    private final DynamoDbTable table;
+    private final Retention retention;
+
+    public PartitionWriter(DynamoDbTable table, Retention retention) {
+        this.table = table;
+        this.retention = retention;
+    }
 
     /** Applies a commit in one transaction, if the partition is at the expected version. */
     public CommitResult commit(PartitionKey key, PartitionCommit commit) {

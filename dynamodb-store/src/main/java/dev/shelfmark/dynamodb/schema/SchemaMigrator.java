@@ -35,10 +35,8 @@ import software.amazon.awssdk.utils.builder.SdkBuilder;
  * Creates and upgrades the table, which requires the owner's permissions. Each step runs only if it is still needed, so
  * a second run finishes the work of an interrupted one. In the same way, a run on a restored table enables the settings
  * that backups do not include, such as the time to live.
- *
- * @param limit how to describe the deadline in an error message
  */
-public record SchemaMigrator(DynamoDbTable items, Deadline deadline, String limit) {
+public final class SchemaMigrator {
 
     private static final Duration POLL = Duration.ofMillis(500);
 
@@ -50,6 +48,17 @@ public record SchemaMigrator(DynamoDbTable items, Deadline deadline, String limi
 
     /** A change of its settings can keep a table in {@code UPDATING} for hours, but the table serves all requests meanwhile. */
     private static final Set<TableStatus> USABLE = Set.of(TableStatus.ACTIVE, TableStatus.UPDATING);
+
+    private final DynamoDbTable items;
+    private final Deadline deadline;
+    private final String limit;
+
+    /** @param limit how to describe the deadline in an error message */
+    public SchemaMigrator(DynamoDbTable items, Deadline deadline, String limit) {
+        this.items = items;
+        this.deadline = deadline;
+        this.limit = limit;
+    }
 
     /** A setting that we enable on every table. The name is shown to the operator. */
     private record Setting(String name, BooleanSupplier done, Runnable apply) {}

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * Reads and writes a cluster's coordination state: the catalogue's id, the repair lock and the brokers' records.
  * {@link CoordinationColumns} lists the columns.
  */
-public record CoordinationDao(Database database) {
+public final class CoordinationDao {
 
     private static final Set<String> STATUS =
             CoordinationColumns.of(BrokerStatus.NONE).keySet();
@@ -92,6 +92,12 @@ public record CoordinationDao(Database database) {
             on conflict (cluster_id, broker_id) do update
             set <assignments>
             """);
+
+    private final Database database;
+
+    public CoordinationDao(Database database) {
+        this.database = database;
+    }
 
     private static String withColumns(Set<String> columns, String upsert) {
         return upsert.replace("<columns>", each(columns, "?"))

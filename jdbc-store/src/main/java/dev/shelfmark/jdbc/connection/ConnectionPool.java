@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.slf4j.Logger;
@@ -29,7 +28,6 @@ import org.slf4j.LoggerFactory;
  * connections, and a failure to connect is thrown to the caller.
  */
 final class ConnectionPool implements AutoCloseable {
-    private static final String DEFAULTS_FILE = "hikaricp.configurationFile";
 
     /** A broker polls more often than this, so it always keeps at least one connection open. */
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(5);
@@ -71,7 +69,7 @@ final class ConnectionPool implements AutoCloseable {
         sharedConnections = config.poolMaxSize() - reserved;
         turns = new Semaphore(sharedConnections, true);
         servers = new ServerWatch(config.schema(), this::evictAll);
-        pool = poolWithoutDefaults(hikari -> configure(hikari, context.applicationName()));
+        pool = PoolWithoutDefaults.create(hikari -> configure(hikari, context.applicationName()));
     }
 
     private void configure(HikariConfig hikari, String name) {
@@ -235,26 +233,5 @@ final class ConnectionPool implements AutoCloseable {
     @Override
     public void close() {
         pool.close();
-    }
-
-    /**
-     * Creates a HikariCP pool that ignores the configuration file named by the system property
-     * {@code hikaricp.configurationFile}. On a broker, that file is meant for another plugin. It might name a driver that
-     * only the other plugin has, or turn autocommit off, in which case we would lose acknowledged commits.
-     *
-     * <p>HikariCP's constructors always read the file, so we unset the system property while they run. This cannot affect
-     * another plugin, because Kafka configures its plugins one after the other.
-     */
-    private static synchronized HikariDataSource poolWithoutDefaults(Consumer<HikariConfig> settings) {
-        String otherPluginsFile = System.clearProperty(DEFAULTS_FILE);
-        try {
-            HikariConfig config = new HikariConfig();
-            settings.accept(config);
-            return new HikariDataSource(config);
-        } finally {
-            if (otherPluginsFile != null) {
-                System.setProperty(DEFAULTS_FILE, otherPluginsFile);
-            }
-        }
     }
 }

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * outlives a page. The pages use keyset pagination, which works even if the last row of the previous page has since
  * been deleted.
  */
-public record JdbcListing(CatalogueStore store, Database database) implements CatalogueListing {
+public final class JdbcListing implements CatalogueListing {
 
     public static final String PARTITIONS = """
             select topic_id, partition, topic_name, version, live_segments, deletion, stamp
@@ -133,6 +133,14 @@ public record JdbcListing(CatalogueStore store, Database database) implements Ca
             order by version
             limit :limit
             """;
+
+    private final CatalogueStore store;
+    private final Database database;
+
+    public JdbcListing(CatalogueStore store, Database database) {
+        this.store = store;
+        this.database = database;
+    }
 
     @Override
     public void verify() {

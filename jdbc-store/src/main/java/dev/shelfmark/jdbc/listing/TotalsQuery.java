@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * short, each covers either several small partitions, or one range of start offsets in a large partition. A segment's
  * start offset never changes, so no segment is counted twice even if brokers update it between two statements.
  */
-public record TotalsQuery(Session session, SegmentCriteria criteria, long newSinceMs) {
+public final class TotalsQuery {
 
     /**
      * The approximate maximum number of rows that one statement reads. If the catalogue is larger than the server's
@@ -111,6 +111,16 @@ public record TotalsQuery(Session session, SegmentCriteria criteria, long newSin
             ) total
             order by wanted.ordinal
             """;
+
+    private final Session session;
+    private final SegmentCriteria criteria;
+    private final long newSinceMs;
+
+    public TotalsQuery(Session session, SegmentCriteria criteria, long newSinceMs) {
+        this.session = session;
+        this.criteria = criteria;
+        this.newSinceMs = newSinceMs;
+    }
 
     private static String liveInRange(String columns, String ending) {
         return LIVE_IN_RANGE.replace("%1$s", columns).replace("%2$s", ending);

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.UUID;
 
 /** Removes a partition's unreadable rows in one statement, so that {@code repair} can rebuild them. */
-public record UnreadableRows(Database database, CatalogueListing listing) {
+public final class UnreadableRows {
 
     private static final String DISCARD = """
             with summary as (
@@ -22,6 +22,14 @@ public record UnreadableRows(Database database, CatalogueListing listing) {
               returning partition_id as id
             )
             delete from <schema>.segment where partition_id = (select id from summary) and segment_id = any (:segmentIds)""";
+
+    private final Database database;
+    private final CatalogueListing listing;
+
+    public UnreadableRows(Database database, CatalogueListing listing) {
+        this.database = database;
+        this.listing = listing;
+    }
 
     /** Deletes the partition's unreadable segment rows, and resets any invalid values in its summary. */
     public void discard(PartitionKey key) {

@@ -29,7 +29,7 @@ import org.jdbi.v3.core.statement.Query;
  * asks for changes. If the partition has not changed since that version, the statement reads neither highest offsets
  * nor segments, and costs one index lookup.
  */
-public record PartitionDao(Database database) {
+public final class PartitionDao {
 
     public static final String SUMMARY = """
             with summary as materialized (
@@ -176,6 +176,12 @@ public record PartitionDao(Database database) {
     private static final long ANY_VERSION = 0;
 
     private static final Selection.Position START = new Selection.Position(-1, new UUID(0, 0));
+
+    private final Database database;
+
+    public PartitionDao(Database database) {
+        this.database = database;
+    }
 
     /** The statement for a selection, with its parameters and the operation name under which it is reported. */
     private record Select(String operation, String text, Map<String, Object> values) {}

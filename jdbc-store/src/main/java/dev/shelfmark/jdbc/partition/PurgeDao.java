@@ -3,12 +3,8 @@ package dev.shelfmark.jdbc.partition;
 import dev.shelfmark.jdbc.connection.Database;
 import dev.shelfmark.jdbc.connection.Request;
 
-/**
- * Deletes expired rows. Brokers that purge at the same time share the work.
- *
- * @param retentionMillis how long the rows of deleted segments are kept
- */
-public record PurgeDao(Database database, long retentionMillis) {
+/** Deletes expired rows. Brokers that purge at the same time share the work. */
+public final class PurgeDao {
 
     /**
      * Deletes the rows of deleted segments once they have been kept for the configured time. Rows that another broker
@@ -40,6 +36,15 @@ public record PurgeDao(Database database, long retentionMillis) {
     public static final String PURGE_CHANGES = purgeOf("expired_state_change");
 
     public static final String PURGE_GROUPS = purgeOf("expired_state_change_group");
+
+    private final Database database;
+    private final long retentionMillis;
+
+    /** @param retentionMillis how long the rows of deleted segments are kept */
+    public PurgeDao(Database database, long retentionMillis) {
+        this.database = database;
+        this.retentionMillis = retentionMillis;
+    }
 
     private static String purgeOf(String table) {
         return """

@@ -17,7 +17,7 @@ import java.util.List;
  * role, such as an administrator or a temporary login from Vault. The owner would then be locked out, and
  * {@code drop owned by} for that login would drop the catalogue.
  */
-record Ownership(SchemaName schema) {
+final class Ownership {
 
     private static final String NEEDS_SCHEMAS = """
             select to_regnamespace(:schemaName) is null and coalesce(pg_has_role(to_regrole(:owner), 'member'), false)""";
@@ -61,6 +61,12 @@ record Ownership(SchemaName schema) {
             where nspname = :schemaName
               and nspowner <> to_regrole(:owner)
               and pg_has_role(nspowner, to_regrole(:owner), 'member')""";
+
+    private final SchemaName schema;
+
+    Ownership(SchemaName schema) {
+        this.schema = schema;
+    }
 
     /**
      * An object that belongs to a role other than the owner. All names are quoted for SQL.

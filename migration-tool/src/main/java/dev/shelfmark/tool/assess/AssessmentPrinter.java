@@ -16,10 +16,16 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Formats an assessment as text, both for the terminal and for the HTML report. */
-record AssessmentPrinter(Assessment assessment) {
+final class AssessmentPrinter {
 
     private static final int LABEL_WIDTH = 14;
     private static final int SHOWN_BROKERS = 3;
+
+    private final Assessment assessment;
+
+    AssessmentPrinter(Assessment assessment) {
+        this.assessment = assessment;
+    }
 
     void print(PrintWriter out) {
         // The cost of a database only matters if we recommend one.

@@ -32,9 +32,21 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Assesses a cluster by importing its metadata topic into an in-memory store, and examining that copy. */
-record Assessor(Brokers kafka, MetadataTopicCopy copy, ToolContext context, ProgressDisplay progress) {
+final class Assessor {
 
     private static final int LARGEST_TOPICS = 5;
+
+    private final Brokers kafka;
+    private final MetadataTopicCopy copy;
+    private final ToolContext context;
+    private final ProgressDisplay progress;
+
+    Assessor(Brokers kafka, MetadataTopicCopy copy, ToolContext context, ProgressDisplay progress) {
+        this.kafka = kafka;
+        this.copy = copy;
+        this.context = context;
+        this.progress = progress;
+    }
 
     /** An assessment, and the findings for its HTML report. */
     record Result(Assessment assessment, Report report) {}

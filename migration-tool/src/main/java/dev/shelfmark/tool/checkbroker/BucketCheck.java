@@ -27,12 +27,24 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
  * Reads one index of a tiered segment through the broker's storage plugin, as a replica does when it joins. A broker that
  * cannot do this gets late replicas.
  */
-record BucketCheck(BrokerFile file, CatalogueListing catalogue, ClusterRecord cluster, Messages messages) {
+final class BucketCheck {
 
     /** We try several topics, because one that was deleted or has lost a segment says nothing about the broker. */
     private static final int MOST_TOPICS = 10;
 
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
+
+    private final BrokerFile file;
+    private final CatalogueListing catalogue;
+    private final ClusterRecord cluster;
+    private final Messages messages;
+
+    BucketCheck(BrokerFile file, CatalogueListing catalogue, ClusterRecord cluster, Messages messages) {
+        this.file = file;
+        this.catalogue = catalogue;
+        this.cluster = cluster;
+        this.messages = messages;
+    }
 
     Optional<Obstacle> check() {
         try (RemoteStorage storage = new RemoteStorage(

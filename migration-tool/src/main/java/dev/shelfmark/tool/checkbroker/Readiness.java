@@ -24,7 +24,19 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the tests of a broker in order, and leaves out those that depend on one that has failed. */
-record Readiness(BrokerFile file, BrokerOptions brokers, ToolContext context, Messages messages) {
+final class Readiness {
+
+    private final BrokerFile file;
+    private final BrokerOptions brokers;
+    private final ToolContext context;
+    private final Messages messages;
+
+    Readiness(BrokerFile file, BrokerOptions brokers, ToolContext context, Messages messages) {
+        this.file = file;
+        this.brokers = brokers;
+        this.context = context;
+        this.messages = messages;
+    }
 
     List<Obstacle> check() {
         Optional<Obstacle> fundamental =

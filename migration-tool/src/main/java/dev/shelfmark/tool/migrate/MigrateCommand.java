@@ -10,6 +10,7 @@ import dev.shelfmark.tool.migrate.brokerfile.BrokerFileCheck;
 import dev.shelfmark.tool.migrate.brokerfile.LeftoverSettings;
 import dev.shelfmark.tool.migrate.brokerfile.TrustedFiles;
 import dev.shelfmark.tool.migrate.importer.SkippedEvents;
+import dev.shelfmark.tool.migrate.preflight.GroupsAtGaps;
 import dev.shelfmark.tool.migrate.preflight.HiddenTopics;
 import dev.shelfmark.tool.migrate.preflight.MissingOffsets;
 import dev.shelfmark.tool.migrate.preflight.Preflight;
@@ -31,11 +32,8 @@ import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.cli.ToolCommand;
 import dev.shelfmark.tool.support.cluster.CutoverMarker;
 import dev.shelfmark.tool.support.failure.CommandException;
-import dev.shelfmark.tool.support.groups.GroupGuard;
-import dev.shelfmark.tool.support.groups.LostRange;
 import dev.shelfmark.tool.support.groups.SkipOption;
 import dev.shelfmark.tool.support.kafka.Brokers;
-import dev.shelfmark.tool.support.log.Coverage;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -249,7 +247,7 @@ public final class MigrateCommand extends ToolCommand {
             if (options.strimzi != null) {
                 replicas.requireWhole("do not apply the Kafka resource until this command succeeds");
             }
-            protectGroups(run, options.strimzi != null);
+            GroupsAtGaps.protect(run, skipping, options.strimzi != null);
             String next = options.strimzi == null
                     ? "add the plugin to each broker's settings, and run 'shelfmark migrate' before any restart"
                     : "apply the Kafka resource with Shelfmark's lines, wait until it is ready, and then cut over";
@@ -260,7 +258,7 @@ public final class MigrateCommand extends ToolCommand {
         switch (state) {
             case IMPORTING -> {
                 work.prepare();
-                protectGroups(run, true);
+                GroupsAtGaps.protect(run, skipping, true);
                 // Restarting the brokers takes a long time, so if we had to wait, we import and verify again.
                 while (switchover.awaitBrokers()) {
                     work.prepare();
@@ -368,28 +366,5 @@ public final class MigrateCommand extends ToolCommand {
             run.topic.putMarkers();
         }
         progress().line(CutoverMarker.IN_PLACE);
-    }
-
-    /**
-     * Protects the consumer groups from missing offsets whose loss the operator has accepted, unless the plugin will take
-     * them past the gap. A restart elects new leaders, which may move the log start offset past the other gaps, so the
-     * groups must have passed those before the first restart. Fails if a group could skip intact records.
-     *
-     * @param restartsFollow whether to move the stopped groups, instead of only listing them
-     */
-    private void protectGroups(Migration run, boolean restartsFollow) {
-        List<Coverage.Gap> unpassed =
-                run.acceptedLoss.gaps().stream().filter(gap -> !gap.isPassed()).toList();
-        if (unpassed.size() < run.acceptedLoss.gaps().size()) {
-            run.progress.warning("consumers get past a gap between two segments only after the cutover. Until then, a"
-                    + " consumer that reaches such a gap may skip to the end of the log");
-        }
-        List<LostRange> ranges = Coverage.lostRanges(unpassed, run.kafka);
-        GroupGuard guard = new GroupGuard(run.kafka.groups(), skipping, run.progress);
-        if (restartsFollow) {
-            guard.clear(ranges);
-        } else {
-            guard.check(ranges);
-        }
     }
 }

@@ -36,12 +36,20 @@ import org.apache.kafka.common.Uuid;
  * most the one upload that was under way in each partition. If Kafka has left more behind, the topic looks like a second
  * cluster's until its last upload is an hour old.
  */
-record UnknownUploads(Migration run, Set<String> accepted) {
+final class UnknownUploads {
 
     /** A partition may upload only a few times an hour, so we cannot wait for the next upload, and go by the last ones. */
     private static final Duration RECENTLY = Duration.ofHours(1);
 
     private static final Duration FOR_A_DELETION_TO_BEGIN = Duration.ofSeconds(3);
+
+    private final Migration run;
+    private final Set<String> accepted;
+
+    UnknownUploads(Migration run, Set<String> accepted) {
+        this.run = run;
+        this.accepted = accepted;
+    }
 
     /**
      * Imports the newest records, and fails if the catalogue then has recent uploads of unknown topics.

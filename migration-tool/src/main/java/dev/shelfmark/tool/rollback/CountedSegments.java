@@ -19,15 +19,18 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Utils;
 
-/**
- * Reads the segments that Kafka's retention adds up, by start offset, from the catalogue or a copy of the metadata topic.
- *
- * @param countsDeletions Kafka 3.9 counts a segment until its deletion has finished
- */
-record CountedSegments(Migration run, CatalogueStore store, boolean countsDeletions) {
+/** Reads the segments that Kafka's retention adds up, by start offset, from the catalogue or a copy of the metadata topic. */
+final class CountedSegments {
+    private final Migration run;
+    private final CatalogueStore store;
+
+    /** Kafka 3.9 counts a segment until its deletion has finished. */
+    private final boolean countsDeletions;
 
     CountedSegments(Migration run, CatalogueStore store) {
-        this(run, store, !run.kafka.runKafka4());
+        this.run = run;
+        this.store = store;
+        this.countsDeletions = !run.kafka.runKafka4();
     }
 
     /** Returns the partitions that have live segments, under the names that the brokers give their topics. */

@@ -22,7 +22,15 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the topics in which second copies would make Kafka's retention delete too early once the plugin is gone. */
-record EarlyExpiry(Migration run, CountedSegments counted) {
+final class EarlyExpiry {
+
+    private final Migration run;
+    private final CountedSegments counted;
+
+    EarlyExpiry(Migration run, CountedSegments counted) {
+        this.run = run;
+        this.counted = counted;
+    }
 
     /**
      * What the fullest partition of a topic needs.

@@ -20,7 +20,15 @@ import java.util.Set;
 import org.apache.kafka.common.TopicIdPartition;
 
 /** Stops a rollback while a group stands before a gap, because Kafka's own manager takes no consumer past one. */
-record GapGuard(Migration run, SkipOption option) {
+final class GapGuard {
+
+    private final Migration run;
+    private final SkipOption option;
+
+    GapGuard(Migration run, SkipOption option) {
+        this.run = run;
+        this.option = option;
+    }
 
     /** Fails if a group has yet to pass one of the catalogue's gaps, which the preflight has found. */
     void requirePassed() {

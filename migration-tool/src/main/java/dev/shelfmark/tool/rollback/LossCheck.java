@@ -12,7 +12,6 @@ import dev.shelfmark.tool.support.cli.TopicCopy;
 import dev.shelfmark.tool.support.groups.SkipOption;
 import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
-import dev.shelfmark.tool.support.log.LeaderLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,9 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /** Finds what would make Kafka's own manager lose records, and stops the rollback unless the operator has accepted that. */
@@ -122,7 +119,8 @@ final class LossCheck {
         Map<Uuid, TopicInfo> topics = run.kafka.topics();
         List<Obstacle> found = new ArrayList<>(new EarlyExpiry(run, new CountedSegments(run, run.store))
                 .find(search.finish(run.kafka), Set.of(), topics, retirementAdvice()));
-        hiddenOffsets(
+        HiddenOffsets.find(
+                        run.kafka,
                         holes.stream()
                                 .filter(hole -> isTiered(hole.partition(), topics))
                                 .toList(),
@@ -158,32 +156,5 @@ final class LossCheck {
         run.progress.note("in an emergency, " + OPTION + " continues in spite of what follows");
         Obstacles.stopWithSteps(
                 losses, "Kafka's own manager would lose records, as the errors above explain", run.progress);
-    }
-
-    /** Decides which of the lookups that fail in Kafka's cache a consumer can make. Nobody asks for expired or abandoned records. */
-    private Optional<Obstacle> hiddenOffsets(List<ReadHole> holes, String cure) {
-        Map<TopicPartition, LeaderLog> logs = LeaderLog.require(
-                run.kafka,
-                holes.stream().map(hole -> hole.partition().topicPartition()).collect(Collectors.toSet()));
-        List<String> hidden = new ArrayList<>();
-        for (ReadHole hole : holes) {
-            LeaderLog log = logs.get(hole.partition().topicPartition());
-            if (log != null) {
-                long start = Math.max(hole.start(), log.startOf(hole.epoch()));
-                long end = Math.min(hole.end(), log.endOf(hole.epoch()));
-                if (start < end) {
-                    hidden.add(start + " to " + (end - 1) + " of "
-                            + hole.partition().topicPartition());
-                }
-            }
-        }
-        if (hidden.isEmpty()) {
-            return Optional.empty();
-        }
-        return Optional.of(Obstacle.error(
-                Obstacle.Kind.HIDDEN_OFFSETS,
-                "Kafka's own manager would not find offsets " + Obstacles.some(hidden)
-                        + ", because a segment that finished later hides them, so consumers would skip records",
-                List.of(cure)));
     }
 }

@@ -22,7 +22,6 @@ import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.groups.GroupGuard;
-import dev.shelfmark.tool.support.groups.LostRange;
 import dev.shelfmark.tool.support.groups.SkipOption;
 import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.Brokers;
@@ -338,25 +337,5 @@ public final class InitCommand extends ToolCommand {
         GroupGuard groups = new GroupGuard(kafka.groups(), skipping, progress());
         UnreadRecords unread = new UnreadRecords(groups, Coverage.lostRanges(tiered, kafka), brokersHaveThePlugin);
         return new NewCluster(kafka.clusterId(), howChecked, objection, Optional.of(unread));
-    }
-
-    /**
-     * Takes the consumer groups past the tiered records that {@code init --accept-data-loss} gives up.
-     *
-     * @param isPaused whether the brokers run the plugin, which serves no tiered record of an unregistered cluster
-     */
-    private record UnreadRecords(GroupGuard groups, List<LostRange> ranges, boolean isPaused) {
-
-        /** Changes nothing. Kafka's own manager may still serve the records, so a group must then read them, even if it is stopped. */
-        void requireNoSkips() {
-            groups.check(ranges.stream()
-                    .map(range -> isPaused ? range.whilePaused() : range.asReadable())
-                    .toList());
-        }
-
-        /** Moves the stopped groups, and fails if one turns out to be running. */
-        GroupGuard.Recheck moveGroups() {
-            return groups.clear(ranges);
-        }
     }
 }

@@ -24,7 +24,6 @@ import dev.shelfmark.tool.support.console.Keyboard;
 import dev.shelfmark.tool.support.kafka.KafkaConnection;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
-import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.FilterWriter;
 import java.io.IOException;
@@ -292,7 +291,7 @@ public final class Shell {
                 user,
                 onTerminal,
                 () -> stopped,
-                Optional.ofNullable(typed).map(keys -> new Keyboard(new BufferedReader(new StringReader(keys)))));
+                Optional.ofNullable(typed).map(keys -> new Keyboard(new StringReader(keys))));
     }
 
     /** Returns a command with its options set, for a test that runs it step by step. Its messages go to {@link #latestErr}. */

@@ -47,11 +47,8 @@ import java.util.stream.Stream;
 /**
  * Reads a listing's rows as an audit must see them: with the deletion mark applied, and with every unreadable row
  * reported.
- *
- * @param beforeEachRequest may show progress, or throw to abort the read
- * @param unreadable is called for each row that is left out, and may throw to abort the read
  */
-public record CatalogueRows(CatalogueListing listing, Runnable beforeEachRequest, Consumer<UnreadableRow> unreadable) {
+public final class CatalogueRows {
 
     /** How many history entries are processed together, so that one request can read their segments. */
     private static final int CHANGES_OF_BATCH = 500;
@@ -61,6 +58,39 @@ public record CatalogueRows(CatalogueListing listing, Runnable beforeEachRequest
             .thenComparing(partition -> partition.key().clusterId())
             .thenComparing(partition -> partition.key().topicId())
             .thenComparingInt(partition -> partition.key().partition());
+
+    private final CatalogueListing listing;
+    private final Runnable beforeEachRequest;
+    private final Consumer<UnreadableRow> unreadable;
+
+    /**
+     * @param beforeEachRequest may show progress, or throw to abort the read
+     * @param unreadable is called for each row that is left out, and may throw to abort the read
+     */
+    public CatalogueRows(CatalogueListing listing, Runnable beforeEachRequest, Consumer<UnreadableRow> unreadable) {
+        this.listing = listing;
+        this.beforeEachRequest = beforeEachRequest;
+        this.unreadable = unreadable;
+    }
+
+    /** Returns a reader of the same listing that reports its unreadable rows to another handler. */
+    CatalogueRows onUnreadable(Consumer<UnreadableRow> handler) {
+        return new CatalogueRows(listing, beforeEachRequest, handler);
+    }
+
+    /** Returns a reader of the same listing that first runs a check, which may throw, before each request. */
+    CatalogueRows checking(Runnable check) {
+        Runnable both = () -> {
+            check.run();
+            beforeEachRequest.run();
+        };
+        return new CatalogueRows(listing, both, unreadable);
+    }
+
+    /** Returns the listing itself, whose reads fail at an unreadable row. */
+    public CatalogueListing listing() {
+        return listing;
+    }
 
     /**
      * A partition with its segments.

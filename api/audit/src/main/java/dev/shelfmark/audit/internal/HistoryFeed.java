@@ -49,8 +49,7 @@ final class HistoryFeed {
         // partitions.
         this.clusters = rows.clusters(from.filter());
         // A partition that a handler let us leave out would look as if it had been removed.
-        this.partitions = new CatalogueRows(rows.listing(), rows.beforeEachRequest(), ListingCatalogue::fail)
-                .partitions(from.filter());
+        this.partitions = rows.onUnreadable(ListingCatalogue::fail).partitions(from.filter());
     }
 
     /** Returns a first position, with the given cursor in each partition. */

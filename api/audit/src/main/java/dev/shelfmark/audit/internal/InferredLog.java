@@ -15,7 +15,15 @@ import java.util.TreeMap;
  * <p>A few rows are enough to see that. Either the later epoch has been tiered up to the offset, and a segment that holds
  * the offset shows where it began, or its highest offset is still lower.
  */
-record InferredLog(CatalogueListing listing, PartitionKey key) implements CurrentLog {
+final class InferredLog implements CurrentLog {
+
+    private final CatalogueListing listing;
+    private final PartitionKey key;
+
+    InferredLog(CatalogueListing listing, PartitionKey key) {
+        this.listing = listing;
+        this.key = key;
+    }
 
     @Override
     public Optional<String> whyAbsent(int epoch, long offset) {

@@ -62,11 +62,7 @@ public final class ListingCatalogue implements Catalogue {
         this.clock = clock;
         this.allowsOutdated = allowsOutdated;
         this.closed = closed;
-        Runnable beforeEachRequest = () -> {
-            requireOpen(closed);
-            rows.beforeEachRequest().run();
-        };
-        this.rows = new CatalogueRows(rows.listing(), beforeEachRequest, rows.unreadable());
+        this.rows = rows.checking(() -> requireOpen(closed));
     }
 
     /**
@@ -122,12 +118,7 @@ public final class ListingCatalogue implements Catalogue {
 
     @Override
     public Catalogue onUnreadable(Consumer<UnreadableRow> handler) {
-        return new ListingCatalogue(
-                store,
-                new CatalogueRows(rows.listing(), rows.beforeEachRequest(), handler),
-                clock,
-                allowsOutdated,
-                closed);
+        return new ListingCatalogue(store, rows.onUnreadable(handler), clock, allowsOutdated, closed);
     }
 
     @Override

@@ -30,15 +30,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * Looks up an offset or a time, and explains the result. For an offset, the answer comes from the same index that brokers
  * use. In both kinds of lookup, a segment qualifies only if the {@link CurrentLog} still has its record.
- *
- * @param leader the log as the partition's leader has it, or null to infer it from the catalogue
  */
-public record OffsetLookup(
-        CatalogueListing listing,
-        Partition partition,
-        @Nullable CurrentLog leader) {
+public final class OffsetLookup {
 
     private static final Lookup NOTHING = new Lookup(List.of());
+
+    private final CatalogueListing listing;
+    private final Partition partition;
+    private final @Nullable CurrentLog leader;
+
+    /** @param leader the log as the partition's leader has it, or null to infer it from the catalogue */
+    public OffsetLookup(CatalogueListing listing, Partition partition, @Nullable CurrentLog leader) {
+        this.listing = listing;
+        this.partition = partition;
+        this.leader = leader;
+    }
 
     /**
      * Returns the segments that hold an offset, beginning with the one that a broker would read. If no epoch is given,

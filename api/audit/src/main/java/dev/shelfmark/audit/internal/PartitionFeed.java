@@ -27,10 +27,23 @@ import java.util.stream.Stream;
  * </ol>
  *
  * <p>A first import does change rows without entries, so it is recognised by the rows' times instead.
- *
- * @param importedBefore the time of the cluster's last change of state, if a first import may have run since the cursor was made
  */
-record PartitionFeed(CatalogueRows rows, ListedPartition partition, Cursor cursor, Optional<Instant> importedBefore) {
+final class PartitionFeed {
+
+    private final CatalogueRows rows;
+    private final ListedPartition partition;
+    private final Cursor cursor;
+    private final Optional<Instant> importedBefore;
+
+    /**
+     * @param importedBefore the time of the cluster's last change of state, if a first import may have run since the cursor was made
+     */
+    PartitionFeed(CatalogueRows rows, ListedPartition partition, Cursor cursor, Optional<Instant> importedBefore) {
+        this.rows = rows;
+        this.partition = partition;
+        this.cursor = cursor;
+        this.importedBefore = importedBefore;
+    }
 
     enum Gap {
         MISSING("changes have expired, or were not recorded"),

@@ -91,6 +91,13 @@ public final class ClusterStatus {
         return new ClusterStatus(clusterId, stored, null);
     }
 
+    /** Reads the status of each registered cluster. */
+    public static List<ClusterStatus> readAll(StoreAdministration store, Instant now) {
+        return store.clusters().stream()
+                .map(cluster -> read(store, cluster.clusterId(), now))
+                .toList();
+    }
+
     /** Returns this status together with the brokers that Kafka knows, each with whether it is active. */
     public ClusterStatus withKafkaBrokers(Map<Integer, Boolean> brokers) {
         return new ClusterStatus(clusterId, stored, Map.copyOf(brokers));

@@ -23,13 +23,19 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Turns a status into its problems, with those that stop the whole cluster first. */
-record ProblemRules(ClusterStatus status) {
+final class ProblemRules {
 
     /** How long brokers may take to notice a change of the cluster's record, and to write a heartbeat. */
     private static final Duration TIME_TO_NOTICE = Duration.ofSeconds(15);
 
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss 'UTC'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
+
+    private final ClusterStatus status;
+
+    ProblemRules(ClusterStatus status) {
+        this.status = status;
+    }
 
     List<Problem> all() {
         Refusals refusals = status.refusals();

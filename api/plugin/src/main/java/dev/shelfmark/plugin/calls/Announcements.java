@@ -18,13 +18,29 @@ import org.apache.kafka.common.TopicIdPartition;
  * Forwards Kafka's leadership callbacks to the parts of the plugin that work with the catalogue, so that they know
  * which partitions this broker leads or follows. Never blocks.
  */
-public record Announcements(
-        String clusterId,
-        Failover failover,
-        SegmentCatalogue catalogue,
-        CatalogueReads reads,
-        DeletionWrites deletions,
-        RlmmMetrics metrics) {
+public final class Announcements {
+
+    private final String clusterId;
+    private final Failover failover;
+    private final SegmentCatalogue catalogue;
+    private final CatalogueReads reads;
+    private final DeletionWrites deletions;
+    private final RlmmMetrics metrics;
+
+    public Announcements(
+            String clusterId,
+            Failover failover,
+            SegmentCatalogue catalogue,
+            CatalogueReads reads,
+            DeletionWrites deletions,
+            RlmmMetrics metrics) {
+        this.clusterId = clusterId;
+        this.failover = failover;
+        this.catalogue = catalogue;
+        this.reads = reads;
+        this.deletions = deletions;
+        this.metrics = metrics;
+    }
 
     void onLeadershipChanges(Set<TopicIdPartition> leaders, Set<TopicIdPartition> followers) {
         failover.onLeadershipChanges(topicNames(leaders), topicNames(followers));

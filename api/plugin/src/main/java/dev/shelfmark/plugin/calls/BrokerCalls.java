@@ -35,16 +35,38 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
  * {@link LogStartProtection}, which keep Kafka from deleting too much. {@link ControllerContact} holds back a leader
  * that Kafka may have replaced, and {@link LateReplicas} one that lacks its earlier epochs. Thread-safe.
  */
-public record BrokerCalls(
-        Bridge bridge,
-        CatalogueReads reads,
-        Announcements announcements,
-        DeletionWrites deletions,
-        RetentionCycles retention,
-        LogStartProtection logStart,
-        ControllerContact contact,
-        LateReplicas lateReplicas,
-        MetadataThread metadataThread) {
+public final class BrokerCalls {
+
+    private final Bridge bridge;
+    private final CatalogueReads reads;
+    private final Announcements announcements;
+    private final DeletionWrites deletions;
+    private final RetentionCycles retention;
+    private final LogStartProtection logStart;
+    private final ControllerContact contact;
+    private final LateReplicas lateReplicas;
+    private final MetadataThread metadataThread;
+
+    public BrokerCalls(
+            Bridge bridge,
+            CatalogueReads reads,
+            Announcements announcements,
+            DeletionWrites deletions,
+            RetentionCycles retention,
+            LogStartProtection logStart,
+            ControllerContact contact,
+            LateReplicas lateReplicas,
+            MetadataThread metadataThread) {
+        this.bridge = bridge;
+        this.reads = reads;
+        this.announcements = announcements;
+        this.deletions = deletions;
+        this.retention = retention;
+        this.logStart = logStart;
+        this.contact = contact;
+        this.lateReplicas = lateReplicas;
+        this.metadataThread = metadataThread;
+    }
 
     public CompletableFuture<Void> add(RemoteLogSegmentMetadata segment) {
         String call = "add";

@@ -4,7 +4,6 @@ import dev.shelfmark.plugin.broker.ControllerMetrics;
 import dev.shelfmark.plugin.broker.LocalLogs;
 import dev.shelfmark.plugin.broker.LogDirectories;
 import dev.shelfmark.retry.Ticker;
-import dev.shelfmark.threads.DaemonThreads;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
@@ -12,11 +11,8 @@ import java.lang.management.MemoryUsage;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Objects;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The plugin's access to time, threads, files and JMX. Brokers use the defaults, while the simulation replaces them so
@@ -35,30 +31,12 @@ public interface PluginEnvironment {
         return Clock.systemUTC();
     }
 
-    /** Returns a bounded pool, whose threads exit after a minute without work. */
     default ThreadPoolExecutor pool(int brokerId, String purpose, int threads, int maxQueued) {
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                threads,
-                threads,
-                1,
-                TimeUnit.MINUTES,
-                new LinkedBlockingQueue<>(maxQueued),
-                threadsFor(brokerId, purpose));
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
+        return new PluginThreads(brokerId, purpose).pool(threads, maxQueued);
     }
 
-    /** Returns a single-threaded executor for tasks and timers. After a shutdown it discards new and delayed tasks. */
     default ScheduledExecutorService scheduler(int brokerId, String purpose) {
-        ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
-                1, threadsFor(brokerId, purpose), new ThreadPoolExecutor.DiscardPolicy());
-        thread.setRemoveOnCancelPolicy(true);
-        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        return thread;
-    }
-
-    static DaemonThreads threadsFor(int brokerId, String purpose) {
-        return new DaemonThreads("shelfmark-" + brokerId + "-" + purpose);
+        return new PluginThreads(brokerId, purpose).scheduler();
     }
 
     /**

@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.apache.kafka.common.config.ConfigException;
@@ -27,7 +26,7 @@ public final class StateDirectoryCheck {
         if (config.stateDirectory().equals(config.logDirectory())) {
             return;
         }
-        ThreadFactory threads = PluginEnvironment.threadsFor(config.brokerId(), "state-directory");
+        PluginThreads threads = new PluginThreads(config.brokerId(), "state-directory");
         CompletableFuture.supplyAsync(
                         () -> search.apply(config.stateDirectory()),
                         task -> threads.newThread(task).start())

@@ -13,17 +13,34 @@ import java.util.function.Supplier;
 /**
  * The path of a write to the catalogue. Each of Kafka's updates is checked at the gate, queued, and recorded in the
  * metrics. Thread-safe.
- *
- * @param timeout how long an update may take, from the call to its commit
  */
-public record CatalogueWrites(
-        CallGate gate,
-        WriteQueues queues,
-        DeletionWrites deletions,
-        DatabaseCheck databaseCheck,
-        RlmmMetrics metrics,
-        Duration timeout,
-        Ticker ticker) {
+public final class CatalogueWrites {
+
+    private final CallGate gate;
+    private final WriteQueues queues;
+    private final DeletionWrites deletions;
+    private final DatabaseCheck databaseCheck;
+    private final RlmmMetrics metrics;
+    private final Duration timeout;
+    private final Ticker ticker;
+
+    /** @param timeout how long an update may take, from the call to its commit */
+    public CatalogueWrites(
+            CallGate gate,
+            WriteQueues queues,
+            DeletionWrites deletions,
+            DatabaseCheck databaseCheck,
+            RlmmMetrics metrics,
+            Duration timeout,
+            Ticker ticker) {
+        this.gate = gate;
+        this.queues = queues;
+        this.deletions = deletions;
+        this.databaseCheck = databaseCheck;
+        this.metrics = metrics;
+        this.timeout = timeout;
+        this.ticker = ticker;
+    }
 
     /** Writes an update to the catalogue. Never throws, and the future always completes by a deadline. */
     public CompletableFuture<Void> write(WriteRequest request) {

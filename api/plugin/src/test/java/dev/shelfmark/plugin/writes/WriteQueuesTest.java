@@ -10,6 +10,7 @@ import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.config.RlmmConfig;
 import dev.shelfmark.plugin.bridge.SwitchableProvider;
 import dev.shelfmark.plugin.config.PluginEnvironment;
+import dev.shelfmark.plugin.config.PluginThreads;
 import dev.shelfmark.plugin.metrics.RlmmMetrics;
 import dev.shelfmark.plugin.writes.PendingWrites.Write;
 import dev.shelfmark.retry.Deadline;
@@ -67,7 +68,7 @@ final class WriteQueuesTest {
     private final WriteQueues queues = queues(PluginEnvironment.SYSTEM);
 
     @AutoClose("shutdownNow")
-    private final ScheduledExecutorService timer = PluginEnvironment.SYSTEM.scheduler(1, "timer");
+    private final ScheduledExecutorService timer = new PluginThreads(1, "timer").scheduler();
 
     @AfterEach
     void close() {

@@ -16,7 +16,17 @@ import java.util.Optional;
  * Tests the new version of Strimzi's resource, including its class path and its login. That is safe and meaningful,
  * because the resource is the operator's own file, and the command's pod has the brokers' user and volumes.
  */
-record ResourceCheck(Migration run, BrokerFile file, ManifestChange change) {
+final class ResourceCheck {
+
+    private final Migration run;
+    private final BrokerFile file;
+    private final ManifestChange change;
+
+    ResourceCheck(Migration run, BrokerFile file, ManifestChange change) {
+        this.run = run;
+        this.file = file;
+        this.change = change;
+    }
 
     List<Obstacle> check(boolean withLogin) {
         SettingsCheck.Result settings = SettingsCheck.check(file, run.context.providers(), run.clusterId);

@@ -27,13 +27,20 @@ import org.apache.kafka.common.TopicIdPartition;
  * Reads many partitions from the catalogue in batches, called <em>sets</em>, using the same requests as a broker, so
  * that the comparison sees what a broker would. A store leaves a damaged partition out of a set, so we then read that
  * partition separately to get its error.
- *
- * @param beforeEachRequest may throw to abort the read
  */
-public record PartitionSets(CatalogueStore store, Runnable beforeEachRequest) {
+public final class PartitionSets {
 
     /** The maximum number of segments in a set, according to the summaries. A larger partition is read alone. */
     private static final int MAX_SEGMENTS = 10_000;
+
+    private final CatalogueStore store;
+    private final Runnable beforeEachRequest;
+
+    /** @param beforeEachRequest may throw to abort the read */
+    public PartitionSets(CatalogueStore store, Runnable beforeEachRequest) {
+        this.store = store;
+        this.beforeEachRequest = beforeEachRequest;
+    }
 
     /**
      * Passes a consistent snapshot of each partition to the consumer, in order.

@@ -29,8 +29,18 @@ import org.apache.kafka.common.acl.AclOperation;
  * Finds obstacles in a cluster's layout, such as missing ACLs, unsuitable settings of the metadata topic, partitions
  * without a leader, and brokers that are down.
  */
-public record KafkaRules(ClusterLayout layout, Goal goal, MigrationOptions options) {
+public final class KafkaRules {
     private static final String TOPIC = "the topic " + MetadataTopic.NAME;
+
+    private final ClusterLayout layout;
+    private final Goal goal;
+    private final MigrationOptions options;
+
+    public KafkaRules(ClusterLayout layout, Goal goal, MigrationOptions options) {
+        this.layout = layout;
+        this.goal = goal;
+        this.options = options;
+    }
 
     public List<Obstacle> evaluate() {
         List<Obstacle> found = new ArrayList<>();

@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /** Reads what the brokers of a migrating cluster report about Kafka's own manager. */
-public record TopicManagers(Migration run) {
+public final class TopicManagers {
 
     /** Long enough for a migrating broker to write several heartbeats, and to repeat a failed probe. */
     private static final Duration FOR_NEW_HEARTBEATS = Duration.ofSeconds(5);
@@ -26,6 +26,12 @@ public record TopicManagers(Migration run) {
     private static final Duration FOR_A_PROBE = Duration.ofSeconds(15);
 
     private static final String SETTINGS = "rlmm.config.remote.log.metadata.";
+
+    private final Migration run;
+
+    public TopicManagers(Migration run) {
+        this.run = run;
+    }
 
     /** Describes a broker's status, such as "broker 1 cannot start Kafka's own manager: its login fails". */
     private static String describe(BrokerHeartbeat beat) {

@@ -13,7 +13,17 @@ import java.util.Map;
  * The operations on Kafka's metadata topic that {@code migrate} and {@code rollback} need. Nothing is cached, so each
  * call asks the brokers.
  */
-public record TopicAccess(Brokers kafka, StateChanges state, Cancellation cancellation) {
+public final class TopicAccess {
+
+    private final Brokers kafka;
+    private final StateChanges state;
+    private final Cancellation cancellation;
+
+    public TopicAccess(Brokers kafka, StateChanges state, Cancellation cancellation) {
+        this.kafka = kafka;
+        this.state = state;
+        this.cancellation = cancellation;
+    }
 
     /** Describes the metadata topic. Fails if it is missing or compacted. */
     public MetadataTopic describe() {

@@ -28,15 +28,15 @@ import java.util.Optional;
  * cluster keeps draining until the command is run again, so that brokers never write to the topic while it is marked as
  * outdated, or to the catalogue once the marker is gone.
  */
-public record Switchover(Migration run, Route route, BrokerAcknowledgements brokers, RollingRestart restart) {
+public final class Switchover {
     private static final Duration FOR_HEARTBEATS = Duration.ofSeconds(5);
 
     private static final Duration FOR_AN_ANSWER = Duration.ofDays(1);
 
-    /** @param replicas decides whether the operator may be advised to restart a broker */
-    public Switchover(Migration run, Route route, ReplicaGuard replicas) {
-        this(run, route, new BrokerAcknowledgements(run, route), new RollingRestart(run, replicas));
-    }
+    private final Migration run;
+    private final Route route;
+    private final BrokerAcknowledgements brokers;
+    private final RollingRestart restart;
 
     /** The direction of a switchover: the three states in order, and the command and verb to use in messages. */
     public record Route(ClusterState from, ClusterState draining, ClusterState to, String command, String step) {
@@ -73,6 +73,14 @@ public record Switchover(Migration run, Route route, BrokerAcknowledgements brok
 
         /** Whether the marker is certainly unchanged, so that the cluster may return to its previous state. */
         boolean reversible();
+    }
+
+    /** @param replicas decides whether the operator may be advised to restart a broker */
+    public Switchover(Migration run, Route route, ReplicaGuard replicas) {
+        this.run = run;
+        this.route = route;
+        this.brokers = new BrokerAcknowledgements(run, route);
+        this.restart = new RollingRestart(run, replicas);
     }
 
     /**

@@ -151,9 +151,9 @@ public final class CheckCommand extends ToolCommand {
         }
         CheckSummary summary = checker.check(found);
         if (rowsAreCurrent && data != null) {
-            checkData(data, session, checker.clusterId(), found);
+            DataFindings.check(data, session, checker.clusterId(), found);
         } else if (data != null) {
-            found.accept(List.of(nothingOpened(checker.clusterId())));
+            found.accept(List.of(DataFindings.nothingOpened(checker.clusterId())));
         }
         found.accept(summary.omissionsAsFindings(checker.clusterId()));
         Brokers brokers = session.brokers();
@@ -225,40 +225,5 @@ public final class CheckCommand extends ToolCommand {
             err().println("checked " + totals);
             exitWith(ExitCode.REFUSED.code());
         }
-    }
-
-    /** Reads the selected segments of a cluster, and passes each partition's findings to the consumer. */
-    private static void checkData(
-            DataCheck data, CheckSession session, String clusterId, Consumer<List<Finding>> found) {
-        data.run(
-                session.listing(),
-                clusterId,
-                session.filter(),
-                problems -> found.accept(
-                        problems.stream().map(CheckCommand::findingOf).toList()));
-    }
-
-    /** Says that a cluster's segments were left out, because its rows are only a copy that may be out of date. */
-    private static Finding nothingOpened(String clusterId) {
-        return Finding.of(
-                FindingCause.NOT_EXAMINED,
-                new Finding.Place(clusterId, "", "", null),
-                "no segment was opened, so this run proves nothing about the keys or the records. While Kafka's"
-                        + " metadata topic is the source of truth, run the command with --bootstrap-server, and"
-                        + " without --config and SHELFMARK_CONFIG");
-    }
-
-    private static Finding findingOf(DataCheck.Problem problem) {
-        FindingCause cause = switch (problem.fault().kind()) {
-            case DAMAGED_RECORDS -> FindingCause.DAMAGED_RECORDS;
-            case DAMAGED_INDEX -> FindingCause.DAMAGED_INDEX;
-            case NOT_FOUND -> FindingCause.SEGMENT_NOT_FOUND;
-            case NOT_DECRYPTED -> FindingCause.SEGMENT_NOT_DECRYPTED;
-            case ARCHIVED, TOO_LARGE, NOT_READ -> FindingCause.NOT_EXAMINED;
-        };
-        Finding.Place place =
-                Finding.Place.of(problem.partition().key(), problem.partition().topicName());
-        return Finding.of(
-                cause, place, problem.row(), String.valueOf(problem.fault().getMessage()));
     }
 }

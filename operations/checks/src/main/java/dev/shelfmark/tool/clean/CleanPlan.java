@@ -25,7 +25,13 @@ import java.util.function.Predicate;
 import java.util.stream.LongStream;
 
 /** The plan file of {@code clean}, which has one line of JSON for each segment whose objects are to be deleted. */
-record CleanPlan(OutputStream out) {
+final class CleanPlan {
+
+    private final OutputStream out;
+
+    CleanPlan(OutputStream out) {
+        this.out = out;
+    }
 
     /**
      * One line of the plan. It includes the kind of finding, so that objects are only deleted for the reason that the

@@ -36,10 +36,22 @@ import java.util.function.Consumer;
  * quarantines. For each segment, we then check that no cluster has a live row for it or had quarantined its partition
  * when the batch began, and finally that its objects have not changed.
  */
-record ObjectDeleter(CheckSession session, CleanScope scope, Bucket bucket, Workers requests) {
+final class ObjectDeleter {
 
     /** The number of segments between two checks of the clusters' states. */
     private static final int BATCH = 200;
+
+    private final CheckSession session;
+    private final CleanScope scope;
+    private final Bucket bucket;
+    private final Workers requests;
+
+    ObjectDeleter(CheckSession session, CleanScope scope, Bucket bucket, Workers requests) {
+        this.session = session;
+        this.scope = scope;
+        this.bucket = bucket;
+        this.requests = requests;
+    }
 
     /**
      * Returns the quarantines of every cluster in the catalogue, by cluster id. Fails if our own cluster is not in

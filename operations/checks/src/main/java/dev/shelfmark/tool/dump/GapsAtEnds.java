@@ -17,13 +17,19 @@ import org.apache.kafka.common.TopicPartition;
  * Finds the offsets that are missing before a partition's first segment, or between its last segment and the leader's
  * local log. Brokers keep uploading and deleting while we read. So that neither looks like a gap, we ask where the
  * local logs begin before the rows are read, and where a log starts after that.
- *
- * @param localStarts must have been asked for before the rows of these partitions are read
  */
-record GapsAtEnds(
-        TolerantLeaders leaders,
-        Map<TopicPartition, Answer<ListOffsetsResultInfo>> localStarts,
-        Consumer<String> doubts) {
+final class GapsAtEnds {
+
+    private final TolerantLeaders leaders;
+    private final Map<TopicPartition, Answer<ListOffsetsResultInfo>> localStarts;
+    private final Consumer<String> doubts;
+
+    /** Must be called before the rows of these partitions are read. */
+    GapsAtEnds(TolerantLeaders leaders, Set<TopicPartition> partitions, Consumer<String> doubts) {
+        this.leaders = leaders;
+        this.localStarts = leaders.offsets(partitions, OffsetKind.LOCAL_START);
+        this.doubts = doubts;
+    }
 
     /**
      * Returns the gaps that the leader confirms.

@@ -20,7 +20,6 @@ import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.Brokers;
-import dev.shelfmark.tool.support.kafka.OffsetKind;
 import dev.shelfmark.tool.support.kafka.TolerantLeaders;
 import dev.shelfmark.tool.support.kafka.TopicStatus;
 import dev.shelfmark.tool.support.log.LeaderLog;
@@ -37,24 +36,43 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.Record;
 
-/**
- * Prints the selected tiered records of one topic, partition by partition.
- *
- * @param differences receives each reason why the output may differ from what a consumer gets
- * @param notes receives the record whose timestamp has ended a partition's output, and the earlier logs that are left out
- * @param untiered receives each partition whose selection goes beyond its tiered records, with the offset where they end
- */
-record TopicDump(
-        CatalogueListing listing,
-        RemoteStorage storage,
-        RecordSelection selection,
-        RecordPrinter printer,
-        ToolContext context,
-        Consumer<String> differences,
-        Consumer<String> notes,
-        Consumer<String> untiered) {
+/** Prints the selected tiered records of one topic, partition by partition. */
+final class TopicDump {
     private static final String WITHOUT_BROKERS =
             ". With a catalogue, --bootstrap-server none prints all tiered records, including any that were removed with delete-records";
+
+    private final CatalogueListing listing;
+    private final RemoteStorage storage;
+    private final RecordSelection selection;
+    private final RecordPrinter printer;
+    private final ToolContext context;
+    private final Consumer<String> differences;
+    private final Consumer<String> notes;
+    private final Consumer<String> untiered;
+
+    /**
+     * @param differences receives each reason why the output may differ from what a consumer gets
+     * @param notes receives the record whose timestamp has ended a partition's output, and the earlier logs that are left out
+     * @param untiered receives each partition whose selection goes beyond its tiered records, with the offset where they end
+     */
+    TopicDump(
+            CatalogueListing listing,
+            RemoteStorage storage,
+            RecordSelection selection,
+            RecordPrinter printer,
+            ToolContext context,
+            Consumer<String> differences,
+            Consumer<String> notes,
+            Consumer<String> untiered) {
+        this.listing = listing;
+        this.storage = storage;
+        this.selection = selection;
+        this.printer = printer;
+        this.context = context;
+        this.differences = differences;
+        this.notes = notes;
+        this.untiered = untiered;
+    }
 
     /** Prints whatever the rows say is in the log. */
     void printAllSegments(List<ListedPartition> partitions) {
@@ -88,8 +106,7 @@ record TopicDump(
         Map<TopicPartition, Answer<LeaderLog>> logs = LeaderLog.ask(leaders, partitions.keySet());
         leaders.explain(all -> true).forEach(why -> differences.accept("left out " + why + WITHOUT_BROKERS));
         partitions.keySet().removeIf(leaders::isUnanswered);
-        GapsAtEnds ends =
-                new GapsAtEnds(leaders, leaders.offsets(partitions.keySet(), OffsetKind.LOCAL_START), differences);
+        GapsAtEnds ends = new GapsAtEnds(leaders, partitions.keySet(), differences);
         partitions.forEach((name, partition) -> {
             List<SegmentRecord> rows = TopicRows.live(listing, partition);
             Answer<LeaderLog> current = Objects.requireNonNull(logs.get(name))
@@ -158,11 +175,15 @@ record TopicDump(
             for (OffsetRange offsets : Iterables.concat(reader.gaps(), gapsAtEnds.apply(reader))) {
                 differences.accept("no segment holds offsets " + offsets + " of " + name + "; run 'shelfmark check'");
             }
-            reader.tooRecent()
-                    .ifPresent(record -> notes.accept("the output of " + name + " ends before offset " + record.offset()
-                            + ", which is dated " + Formats.time(Instant.ofEpochMilli(record.timestampMs()))
-                            + ". If older records may follow, go on with --from-offset " + (record.offset() + 1)));
-            reader.untiered().ifPresent(rest -> untiered.accept(name + " from offset " + rest.start()));
+            noteEnd(name, reader);
         }
+    }
+
+    private void noteEnd(String name, TieredLogReader reader) {
+        reader.tooRecent()
+                .ifPresent(record -> notes.accept("the output of " + name + " ends before offset " + record.offset()
+                        + ", which is dated " + Formats.time(Instant.ofEpochMilli(record.timestampMs()))
+                        + ". If older records may follow, go on with --from-offset " + (record.offset() + 1)));
+        reader.untiered().ifPresent(rest -> untiered.accept(name + " from offset " + rest.start()));
     }
 }

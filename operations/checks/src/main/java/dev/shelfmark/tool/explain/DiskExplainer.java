@@ -13,7 +13,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Explains why the brokers' disks hold more of a tiered partition than the records that wait for an upload. */
-record DiskExplainer(PartitionFacts partition, PartitionLog log, Instant now) {
+final class DiskExplainer {
+
+    private final PartitionFacts partition;
+    private final PartitionLog log;
+    private final Instant now;
+
+    DiskExplainer(PartitionFacts partition, PartitionLog log, Instant now) {
+        this.partition = partition;
+        this.log = log;
+        this.now = now;
+    }
 
     /** Tells when the leader deletes the oldest segment that is both tiered and on its disk. */
     Optional<PartitionNote> tieredCopies() {

@@ -12,7 +12,13 @@ import java.util.List;
 import java.util.Map;
 
 /** Words the findings of {@code check} as statements of {@code explain}. */
-record FindingExplainer(Advice advice) {
+final class FindingExplainer {
+
+    private final Advice advice;
+
+    FindingExplainer(Advice advice) {
+        this.advice = advice;
+    }
 
     /** Returns one note for each kind of finding in each partition. */
     List<PartitionNote> notes(List<Finding> findings) {

@@ -20,9 +20,19 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Explains the uploads and deletions of one partition. */
-record PartitionExplainer(PartitionFacts partition, Instant now, Duration stalledAfter) {
+final class PartitionExplainer {
 
     private static final long DAY_MS = Duration.ofDays(1).toMillis();
+
+    private final PartitionFacts partition;
+    private final Instant now;
+    private final Duration stalledAfter;
+
+    PartitionExplainer(PartitionFacts partition, Instant now, Duration stalledAfter) {
+        this.partition = partition;
+        this.now = now;
+        this.stalledAfter = stalledAfter;
+    }
 
     /** Tells why the newest records are not tiered. Empty if damage or the topic's settings explain that. */
     Optional<PartitionNote> uploads(@Nullable Brokers brokers) {

@@ -25,17 +25,28 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Explains a topic, with the rows of one partition in memory at a time.
- *
- * @param brokers null if they are not asked
- */
-record TopicExplainer(
-        TopicLookup.Topic topic,
-        CatalogueStatus catalogue,
-        @Nullable Brokers brokers,
-        Instant now,
-        Duration stalledAfter) {
+/** Explains a topic, with the rows of one partition in memory at a time. */
+final class TopicExplainer {
+
+    private final TopicLookup.Topic topic;
+    private final CatalogueStatus catalogue;
+    private final @Nullable Brokers brokers;
+    private final Instant now;
+    private final Duration stalledAfter;
+
+    /** @param brokers null if they are not asked */
+    TopicExplainer(
+            TopicLookup.Topic topic,
+            CatalogueStatus catalogue,
+            @Nullable Brokers brokers,
+            Instant now,
+            Duration stalledAfter) {
+        this.topic = topic;
+        this.catalogue = catalogue;
+        this.brokers = brokers;
+        this.now = now;
+        this.stalledAfter = stalledAfter;
+    }
 
     /**
      * Checks the topic, and explains what the check has read and found.

@@ -22,16 +22,31 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Finds the topic that a name or an id means. An existing topic is preferred to deleted topics of the same name.
- *
- * @param brokers null if they are not asked
- * @param cluster null for any
- */
-record TopicLookup(
-        CatalogueListing listing,
-        @Nullable Brokers brokers,
-        @Nullable String cluster) {
+/** Finds the topic that a name or an id means. An existing topic is preferred to deleted topics of the same name. */
+final class TopicLookup {
+
+    private final CatalogueListing listing;
+    private final @Nullable Brokers brokers;
+    private final @Nullable String cluster;
+
+    /**
+     * @param brokers null if they are not asked
+     * @param cluster null for any
+     */
+    TopicLookup(CatalogueListing listing, @Nullable Brokers brokers, @Nullable String cluster) {
+        this.listing = listing;
+        this.brokers = brokers;
+        this.cluster = cluster;
+    }
+
+    CatalogueListing listing() {
+        return listing;
+    }
+
+    @Nullable
+    Brokers brokers() {
+        return brokers;
+    }
 
     /**
      * A topic.

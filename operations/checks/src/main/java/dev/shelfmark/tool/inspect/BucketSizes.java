@@ -14,7 +14,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** The sizes in a bucket's listing. They are kept in a temporary file, so memory holds those of one partition. */
-final class BucketSizes implements AutoCloseable {
+final class BucketSizes implements StoredSizes, AutoCloseable {
 
     private record Folder(UUID topicId, int partition) {
 
@@ -52,8 +52,8 @@ final class BucketSizes implements AutoCloseable {
         return totals.getOrDefault(Folder.of(partition), 0L);
     }
 
-    /** Returns the size of a segment's objects, which is empty if it is not known. Ask for one partition after the other. */
-    OptionalLong of(Segment segment) {
+    @Override
+    public OptionalLong of(Segment segment) {
         boolean shouldBeListed = segment.state() == Segment.State.COPY_SEGMENT_FINISHED
                 && segment.changedAt().isBefore(listedAt);
         if (shouldBeListed && !totals.containsKey(Folder.of(segment.partition()))) {

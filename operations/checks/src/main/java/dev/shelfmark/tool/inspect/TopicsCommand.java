@@ -3,13 +3,10 @@ package dev.shelfmark.tool.inspect;
 import dev.shelfmark.audit.Filter;
 import dev.shelfmark.audit.Partition;
 import dev.shelfmark.audit.PartitionTotals;
-import dev.shelfmark.audit.Segment;
 import dev.shelfmark.audit.Topic;
 import dev.shelfmark.audit.Totals;
-import dev.shelfmark.store.CustomMetadata;
 import dev.shelfmark.tool.inspect.age.OldRecordOptions;
 import dev.shelfmark.tool.inspect.age.OldRecordSearch;
-import dev.shelfmark.tool.storage.bucket.AivenCustomMetadata;
 import dev.shelfmark.tool.storage.bucket.Bucket;
 import dev.shelfmark.tool.storage.bucket.BucketOptions;
 import dev.shelfmark.tool.support.console.Column;
@@ -33,9 +30,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Stream;
-import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -188,19 +183,13 @@ public final class TopicsCommand extends InspectCommand {
     }
 
     private void printWithCustomMetadata(CatalogueReader reader, Filter selected) {
-        List<Row> rows = rows(reader, withStoredSizes(reader, selected, TopicsCommand::sizeInMetadata));
+        List<Row> rows = rows(reader, withStoredSizes(reader, selected, StoredSizes.FROM_CUSTOM_METADATA));
         print(rows);
         long unknown = rows.stream().filter(row -> row.storedBytes() == null).count();
         if (unknown > 0) {
             err().note("STORED is unknown in " + Formats.count(unknown, "row")
                     + ", because some segments have no REMOTE_SIZE. Use --stored-size bucket to get their size");
         }
-    }
-
-    private static OptionalLong sizeInMetadata(Segment segment) {
-        return segment.customMetadata()
-                .map(bytes -> AivenCustomMetadata.remoteSize(CustomMetadata.of(Utils.toArray(bytes))))
-                .orElseGet(OptionalLong::empty);
     }
 
     private void printWithBucket(CatalogueReader reader, Filter selected) {
@@ -219,7 +208,7 @@ public final class TopicsCommand extends InspectCommand {
                         + " does not contain any segments; check --bucket, --prefix and --layout. A sample shows that "
                         + opened.hint());
             }
-            List<Topic> topics = withStoredSizes(reader, selected, sizes::of);
+            List<Topic> topics = withStoredSizes(reader, selected, sizes);
             List<Row> rows = rows(reader, topics);
             // A deleted topic has no finished segments, but all that it has left behind is still billed.
             rows.stream()
@@ -244,12 +233,11 @@ public final class TopicsCommand extends InspectCommand {
         }
     }
 
-    private List<Topic> withStoredSizes(
-            CatalogueReader reader, Filter selected, Function<Segment, OptionalLong> sizes) {
+    private List<Topic> withStoredSizes(CatalogueReader reader, Filter selected, StoredSizes sizes) {
         return catalogue(reader)
                 .topics(
                         selected,
-                        segment -> sizes.apply(segment)
+                        segment -> sizes.of(segment)
                                 .ifPresentOrElse(
                                         bytes -> storedBytes.merge(segment.partition(), bytes, Long::sum),
                                         () -> withUnknownStoredSize.add(segment.partition())));

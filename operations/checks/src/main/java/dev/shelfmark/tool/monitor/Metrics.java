@@ -24,7 +24,21 @@ import java.util.stream.LongStream;
  * Builds the metrics from the jobs' latest results, anew for each scrape. A value that is not known, or could not be
  * refreshed, is left out.
  */
-record Metrics(Rounds rounds, FullChecks full, Probes probes, Clock clock, Instant started) implements MultiCollector {
+final class Metrics implements MultiCollector {
+
+    private final Rounds rounds;
+    private final FullChecks full;
+    private final Probes probes;
+    private final Clock clock;
+    private final Instant started;
+
+    Metrics(Rounds rounds, FullChecks full, Probes probes, Clock clock, Instant started) {
+        this.rounds = rounds;
+        this.full = full;
+        this.probes = probes;
+        this.clock = clock;
+        this.started = started;
+    }
 
     private enum Gauge {
         TOPIC_READABLE("1 if a leader has recently read a tiered record of the topic, and 0 if consumers get stuck."),

@@ -9,20 +9,41 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
 /** The monitor's jobs, and the threads that run them. */
-record Monitor(
-        Connections connections,
-        Rounds rounds,
-        FullChecks full,
-        Probes probes,
-        StandingGroups groups,
-        Metrics metrics,
-        Log log)
-        implements AutoCloseable {
+final class Monitor implements AutoCloseable {
 
     private static final Duration TICK = Duration.ofMillis(50);
 
     /** How long a job gets to notice that it should stop. It only reads, so it is safe to abandon. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
+
+    private final Connections connections;
+    private final Rounds rounds;
+    private final FullChecks full;
+    private final Probes probes;
+    private final StandingGroups groups;
+    private final Metrics metrics;
+    private final Log log;
+
+    Monitor(
+            Connections connections,
+            Rounds rounds,
+            FullChecks full,
+            Probes probes,
+            StandingGroups groups,
+            Metrics metrics,
+            Log log) {
+        this.connections = connections;
+        this.rounds = rounds;
+        this.full = full;
+        this.probes = probes;
+        this.groups = groups;
+        this.metrics = metrics;
+        this.log = log;
+    }
+
+    Metrics metrics() {
+        return metrics;
+    }
 
     List<Job> jobs() {
         return List.of(rounds, full, probes, groups);

@@ -14,7 +14,15 @@ import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
  * The steps that save and give up the first records of a partition without a whole replica. The operator takes them,
  * because the last one cannot be undone.
  */
-record GivingUp(Brokers kafka, ToolCommands commands) {
+final class GivingUp {
+
+    private final Brokers kafka;
+    private final ToolCommands commands;
+
+    GivingUp(Brokers kafka, ToolCommands commands) {
+        this.kafka = kafka;
+        this.commands = commands;
+    }
 
     List<String> steps(PartitionReplicas partition) {
         OptionalLong firstServed = firstServed(partition);
@@ -33,7 +41,7 @@ record GivingUp(Brokers kafka, ToolCommands commands) {
         }
         String name = partition.name().toString();
         String selection = " --topic " + Shell.quote(partition.name().topic()) + " --partition "
-                + partition.name().partition() + commands.brokers().forShelfmark();
+                + partition.name().partition() + commands.brokerOptions();
         return List.of(
                 // Kafka 3.9 does not list the brokers that are down, so the cure cannot wait for them.
                 "If another broker is only down, start it and run the cure again before you go on.",

@@ -14,10 +14,21 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /** The command lines that we advise, with the options by which this run has reached the brokers. */
-record ToolCommands(BrokerOptions brokers) {
+final class ToolCommands {
 
     private static final String EXECUTE = " --execute --additional";
     private static final String CANCEL = " --cancel --preserve-throttles";
+
+    private final BrokerOptions brokers;
+
+    ToolCommands(BrokerOptions brokers) {
+        this.brokers = brokers;
+    }
+
+    /** Returns the options by which another of our commands reaches the same brokers, with a leading space. */
+    String brokerOptions() {
+        return brokers.forShelfmark();
+    }
 
     /**
      * Returns two lines. Kafka 3.9's {@code --cancel} overlooks a reassignment that only adds replicas, so the first line

@@ -4,6 +4,7 @@ import dev.shelfmark.audit.internal.Values;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.check.finding.Advice;
 import dev.shelfmark.tool.check.finding.Finding;
+import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.support.cli.PartitionFilter;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.console.Formats;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** Collects the findings and warnings of an HTML report, and then reads the catalogue's figures for it. */
 public final class Report {
 
-    final ReportFindings findings;
+    private final ReportFindings findings;
     private final List<String> warnings = new ArrayList<>();
     private final List<Section> summary = new ArrayList<>();
     private boolean withoutBucket;
@@ -39,6 +40,10 @@ public final class Report {
     /** Adds a finding. */
     public void add(Finding finding) {
         findings.add(finding);
+    }
+
+    boolean has(FindingType kind) {
+        return findings.has(kind);
     }
 
     /** Adds whole sentences that the page shows at its top. */

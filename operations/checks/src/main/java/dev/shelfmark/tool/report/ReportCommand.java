@@ -113,7 +113,7 @@ public final class ReportCommand extends InspectCommand {
                 bucket.listFor(checker);
                 isListed = true;
                 CheckSummary summary = checker.check(found);
-                if (filter().topic() != null && report.findings.has(FindingType.MISSING_OBJECT)) {
+                if (filter().topic() != null && report.has(FindingType.MISSING_OBJECT)) {
                     bucket.doubtAboutTopic(checker).ifPresent(doubt -> warn(report, doubt));
                 }
                 return summary;

@@ -14,7 +14,15 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
 /** Reads a whole segment, and compares its records with its row and its indexes. */
-record SegmentVerifier(RemoteStorage storage, RemoteLogSegmentMetadata segment) {
+final class SegmentVerifier {
+
+    private final RemoteStorage storage;
+    private final RemoteLogSegmentMetadata segment;
+
+    SegmentVerifier(RemoteStorage storage, RemoteLogSegmentMetadata segment) {
+        this.storage = storage;
+        this.segment = segment;
+    }
 
     /**
      * The indexes that have no checksum. We can detect damage to them only by comparing them with the records and the

@@ -13,13 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>For example, offsets 0 to 99 wait at 10:00, and 50 to 199 at 10:05. If 80 to 199 wait at 10:10, the oldest has
  * waited for ten minutes, but if 120 to 199 do, it has waited for only five.
- *
- * @param sightings oldest first, with rising offsets
  */
-public record Backlog(
-        List<Sighting> sightings,
-        long firstOffset,
-        @Nullable Instant movedAt) {
+public final class Backlog {
 
     /** Nothing is waiting. */
     public static final Backlog NONE = new Backlog(List.of(), -1, null);
@@ -27,7 +22,19 @@ public record Backlog(
     /** Beyond this number we forget every second sighting, which can only make a wait seem shorter. */
     private static final int MAX_SIGHTINGS = 64;
 
-    record Sighting(long lastOffset, Instant at) {}
+    private record Sighting(long lastOffset, Instant at) {}
+
+    /** Oldest first, with rising offsets. */
+    private final List<Sighting> sightings;
+
+    private final long firstOffset;
+    private final @Nullable Instant movedAt;
+
+    private Backlog(List<Sighting> sightings, long firstOffset, @Nullable Instant movedAt) {
+        this.sightings = sightings;
+        this.firstOffset = firstOffset;
+        this.movedAt = movedAt;
+    }
 
     /** Returns the backlog after we have seen these offsets waiting. An empty range means that nothing waits. */
     public Backlog seen(long first, long last, Instant now) {

@@ -37,21 +37,30 @@ import org.jspecify.annotations.Nullable;
  * Each attempt updates the timestamp in the segment's row, so a deletion that has failed for days looks like one that
  * has just begun. Only the partition's history tells them apart. We read the history only if a deletion is in progress
  * and none has finished recently. That is rare in a healthy partition, where a deletion takes only a moment.
- *
- * @param rows the partition's rows in any order, including those of deleted segments
- * @param log null if the brokers were not asked
  */
-record DeletionProgress(
-        Sources sources,
-        PartitionKey key,
-        Collection<SegmentRecord> rows,
-        @Nullable PartitionLog log) {
+final class DeletionProgress {
 
     /** If no history is available, we assume that an attempt has failed when it is still unfinished after this time. */
     private static final Duration ONE_ATTEMPT = Duration.ofSeconds(5);
 
     /** Two of Kafka's retention cycles, at their default interval. */
     private static final Duration SILENCE = Duration.ofMinutes(1);
+
+    private final Sources sources;
+    private final PartitionKey key;
+    private final Collection<SegmentRecord> rows;
+    private final @Nullable PartitionLog log;
+
+    /**
+     * @param rows the partition's rows in any order, including those of deleted segments
+     * @param log null if the brokers were not asked
+     */
+    DeletionProgress(Sources sources, PartitionKey key, Collection<SegmentRecord> rows, @Nullable PartitionLog log) {
+        this.sources = sources;
+        this.key = key;
+        this.rows = rows;
+        this.log = log;
+    }
 
     /**
      * Describes a partition's stalled deletions.

@@ -17,8 +17,22 @@ import java.util.UUID;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
 /** The segments that a listing of the bucket has shown. They are kept in a temporary file, so memory holds those of one partition. */
-record BucketContents(Bucket bucket, SpillFile<PartitionKey, Entry> entries, Instant listedAt)
-        implements AutoCloseable {
+final class BucketContents implements AutoCloseable {
+
+    private final Bucket bucket;
+    private final SpillFile<PartitionKey, Entry> entries;
+    private final Instant listedAt;
+
+    BucketContents(Bucket bucket, SpillFile<PartitionKey, Entry> entries, Instant listedAt) {
+        this.bucket = bucket;
+        this.entries = entries;
+        this.listedAt = listedAt;
+    }
+
+    Bucket bucket() {
+        return bucket;
+    }
+
     /** A segment, with the key of any one of its objects. */
     record Entry(UUID segmentId, String key) {}
 

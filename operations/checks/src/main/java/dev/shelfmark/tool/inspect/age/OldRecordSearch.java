@@ -130,7 +130,6 @@ public final class OldRecordSearch {
 
     private void doubtBucket(String clusterId, BucketContents objects) {
         Bucket bucket = objects.bucket();
-
         if (bucket.hasInventory()) {
             doubts.add("an inventory lacks the newest objects; run the command without one");
         }

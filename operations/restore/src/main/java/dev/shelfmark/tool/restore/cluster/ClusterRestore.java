@@ -17,18 +17,39 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.server.log.remote.metadata.storage.serialization.RemoteLogMetadataSerde;
 
-/**
- * Plans and carries out the restore of a lost cluster. Nothing is changed until {@link #execute} is called.
- *
- * @param earlierCopies the clusters that earlier, unfinished restores have left in the catalogue, which {@link #execute} removes
- */
-record ClusterRestore(
-        RowTransfer catalogue,
-        ClusterRecord lost,
-        Request request,
-        LostTopics topics,
-        Proposal proposal,
-        List<ClusterRecord> earlierCopies) {
+/** Plans and carries out the restore of a lost cluster. Nothing is changed until {@link #execute} is called. */
+final class ClusterRestore {
+
+    private final RowTransfer catalogue;
+    private final ClusterRecord lost;
+    private final Request request;
+    private final LostTopics topics;
+    private final Proposal proposal;
+    private final List<ClusterRecord> earlierCopies;
+
+    private ClusterRestore(
+            RowTransfer catalogue,
+            ClusterRecord lost,
+            Request request,
+            LostTopics topics,
+            Proposal proposal,
+            List<ClusterRecord> earlierCopies) {
+        this.catalogue = catalogue;
+        this.lost = lost;
+        this.request = request;
+        this.topics = topics;
+        this.proposal = proposal;
+        this.earlierCopies = earlierCopies;
+    }
+
+    Proposal proposal() {
+        return proposal;
+    }
+
+    /** Returns the clusters that earlier, unfinished restores have left in the catalogue, which {@link #execute} removes. */
+    List<ClusterRecord> earlierCopies() {
+        return earlierCopies;
+    }
 
     /**
      * The operator's input to a restore.

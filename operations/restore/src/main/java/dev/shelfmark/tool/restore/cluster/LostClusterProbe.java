@@ -14,13 +14,24 @@ import org.apache.kafka.common.errors.AuthenticationException;
 /**
  * Checks that the brokers of a supposedly lost cluster no longer answer. The catalogue alone cannot prove this, because
  * the brokers may still be running against another database.
- *
- * @param clusterId the lost cluster's id
- * @param report receives a line for each address at which no cluster answers
  */
-record LostClusterProbe(String clusterId, Brokers.Connector connector, Consumer<String> report) {
+final class LostClusterProbe {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+    private final String clusterId;
+    private final Brokers.Connector connector;
+    private final Consumer<String> report;
+
+    /**
+     * @param clusterId the lost cluster's id
+     * @param report receives a line for each address at which no cluster answers
+     */
+    LostClusterProbe(String clusterId, Brokers.Connector connector, Consumer<String> report) {
+        this.clusterId = clusterId;
+        this.connector = connector;
+        this.report = report;
+    }
 
     /**
      * Probes the address that the operator has given, using the operator's client settings.

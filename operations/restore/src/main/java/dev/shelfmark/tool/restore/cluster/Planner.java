@@ -6,7 +6,6 @@ import dev.shelfmark.tool.restore.files.JsonFile;
 import dev.shelfmark.tool.restore.files.Plan;
 import dev.shelfmark.tool.restore.files.SettingsBackup;
 import dev.shelfmark.tool.storage.reader.LogChoice;
-import dev.shelfmark.tool.storage.reader.OffsetRange;
 import dev.shelfmark.tool.support.cli.CommandKeys;
 import dev.shelfmark.tool.support.failure.CommandException;
 import java.time.Instant;
@@ -22,9 +21,6 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
 /** Builds a {@link Plan} from the lost cluster's topics and the new nodes. It performs no I/O. */
 final class Planner {
-    private static final String BRING_BACK =
-            "If their objects are archived, or missing from a copy of the bucket, bring them back and run 'shelfmark repair'"
-                    + " again. ";
     private static final int ASSUMED_REPLICAS = 3;
 
     private final LostTopics lost;
@@ -82,7 +78,7 @@ final class Planner {
                 settings.minInSyncToSet());
         stopAtIncompleteBackup();
         stopAtGuesses();
-        stopAtAbsentSegments();
+        AbsentSegments.remark(rows, choices, remarks);
         return new Proposal(plan, rows, remarks.notes(), remarks.decisions(), lastSegments);
     }
 
@@ -232,35 +228,5 @@ final class Planner {
                     "Give the files of all brokers in --nodes. If acks=all may wait for fewer replicas, add:"
                             + "\n--accept-fewer-replicas");
         }
-    }
-
-    /** Stops a plan that lacks tiered records, since their segments may be archived, and cannot be added later. */
-    private void stopAtAbsentSegments() {
-        List<String> atStart = new ArrayList<>();
-        List<String> later = new ArrayList<>();
-        for (Proposal.Row row : rows) {
-            row.lost().missingStart().ifPresent(offsets -> atStart.add(describe(row, offsets)));
-            row.lost().missingLater().forEach(offsets -> later.add(describe(row, offsets)));
-        }
-        if (choices.acceptGaps || choices.acceptLaterStart) {
-            atStart.forEach(offsets -> remarks.note("given up before the first segment", offsets));
-        } else {
-            remarks.stop(
-                    "No segment holds these tiered records, and the saved retention does not explain that",
-                    atStart,
-                    BRING_BACK + "If they are gone for good, add:\n--accept-later-start");
-        }
-        if (choices.acceptGaps) {
-            later.forEach(offsets -> remarks.note("given up after the first segment", offsets));
-        } else {
-            remarks.stop(
-                    "No segment holds these tiered records",
-                    later,
-                    BRING_BACK + "If they are gone for good, add:\n--accept-gaps");
-        }
-    }
-
-    private static String describe(Proposal.Row row, OffsetRange offsets) {
-        return row.partition().name() + " (offsets " + offsets + ")";
     }
 }

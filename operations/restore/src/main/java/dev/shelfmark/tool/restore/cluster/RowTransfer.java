@@ -37,19 +37,28 @@ import java.util.stream.Collectors;
  * Because the two clusters have different ids and the lost one stays paused, an old broker that comes back cannot join
  * the new cluster, change its rows, or pause its tiered storage.
  */
-public record RowTransfer(
-        StoreAdministration administration,
-        CatalogueStore store,
-        ClusterRecords records,
-        ToolContext context,
-        ProgressDisplay progress) {
+public final class RowTransfer {
 
     private static final int THREADS = 4;
     private static final int EVENTS_PER_COMMIT = 1_000;
     private static final Duration COMMIT_LIMIT = Duration.ofMinutes(1);
 
+    private final StoreAdministration administration;
+    private final CatalogueStore store;
+    private final ClusterRecords records;
+    private final ProgressDisplay progress;
+    private final ToolContext context;
+
     public RowTransfer(StoreHandle target, ToolContext context, ProgressDisplay progress) {
-        this(target.administration(), target.store(), target.clusters(), context, progress);
+        this.administration = target.administration();
+        this.store = target.store();
+        this.records = target.clusters();
+        this.progress = progress;
+        this.context = context;
+    }
+
+    CatalogueStore store() {
+        return store;
     }
 
     /** Returns the record of a plan's new cluster, or fails. */

@@ -15,12 +15,23 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 
-/**
- * Gives the new cluster the cutover marker that {@code init} would write.
- *
- * @param report receives the lines for the standard output
- */
-record FirstMarker(NewCluster cluster, Plan plan, Brokers kafka, StoreHandle target, Consumer<String> report) {
+/** Gives the new cluster the cutover marker that {@code init} would write. */
+final class FirstMarker {
+
+    private final NewCluster cluster;
+    private final Plan plan;
+    private final Brokers kafka;
+    private final StoreHandle target;
+    private final Consumer<String> report;
+
+    /** @param report receives the lines for the standard output */
+    FirstMarker(NewCluster cluster, Plan plan, Brokers kafka, StoreHandle target, Consumer<String> report) {
+        this.cluster = cluster;
+        this.plan = plan;
+        this.kafka = kafka;
+        this.target = target;
+        this.report = report;
+    }
 
     /** Returns whether the cluster has its marker. If not, the reason has been printed. */
     boolean write() {

@@ -22,12 +22,20 @@ import org.apache.kafka.common.config.ConfigResource;
  * Gives the groups their planned offsets, overwriting any that they already have. Tiered records cannot be read while
  * tiered storage is paused, so a consumer that connected too early will have skipped them.
  */
-record GroupOffsets(NewCluster cluster, Plan plan) {
+final class GroupOffsets {
     /** A coordinator writes each request as one batch, which Kafka limits to 1 MB by default. */
     private static final int BYTES_PER_REQUEST = 128 * 1024;
 
     /** More than an offset takes in that batch, not counting its names and its metadata. */
     private static final int BYTES_PER_OFFSET = 100;
+
+    private final NewCluster cluster;
+    private final Plan plan;
+
+    GroupOffsets(NewCluster cluster, Plan plan) {
+        this.cluster = cluster;
+        this.plan = plan;
+    }
 
     /** Returns how many groups were changed. */
     int commit() {

@@ -33,10 +33,8 @@ import org.apache.kafka.common.errors.RetriableException;
 /**
  * Sends the requests of {@code restore finish}. The brokers may still be starting, so every request is repeated after a
  * retriable error.
- *
- * @param timeout how long to wait at each step
  */
-record NewCluster(KafkaClients kafka, Duration timeout, ProgressDisplay progress, BooleanSupplier stopped) {
+final class NewCluster {
     static final Duration PAUSE = Duration.ofMillis(200);
 
     /** The way out if a node has not started from its restored directories. */
@@ -44,6 +42,31 @@ record NewCluster(KafkaClients kafka, Duration timeout, ProgressDisplay progress
             "Stop all nodes, and empty their directories.",
             "Copy the restored directories again, with their hidden files.",
             "Start the nodes, and run this command again.");
+
+    private final KafkaClients kafka;
+    private final Duration timeout;
+    private final ProgressDisplay progress;
+    private final BooleanSupplier stopped;
+
+    /** @param timeout how long to wait at each step */
+    NewCluster(KafkaClients kafka, Duration timeout, ProgressDisplay progress, BooleanSupplier stopped) {
+        this.kafka = kafka;
+        this.timeout = timeout;
+        this.progress = progress;
+        this.stopped = stopped;
+    }
+
+    KafkaClients kafka() {
+        return kafka;
+    }
+
+    Duration timeout() {
+        return timeout;
+    }
+
+    ProgressDisplay progress() {
+        return progress;
+    }
 
     Admin admin() {
         return kafka.admin();

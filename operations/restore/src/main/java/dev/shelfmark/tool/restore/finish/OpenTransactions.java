@@ -16,7 +16,16 @@ import org.apache.kafka.common.TopicPartition;
  * Aborts the transactions that began in a tiered segment but whose end was lost. Their outcome is unknown, and no
  * coordinator would ever complete them.
  */
-record OpenTransactions(NewCluster cluster, Plan plan) {
+final class OpenTransactions {
+
+    private final NewCluster cluster;
+    private final Plan plan;
+
+    OpenTransactions(NewCluster cluster, Plan plan) {
+        this.cluster = cluster;
+        this.plan = plan;
+    }
+
     void abortAll(Consumer<String> report) {
         for (List<Plan.Partition> batch : Lists.partition(plan.tiered(), KafkaClients.PER_REQUEST)) {
             List<TopicPartition> names =

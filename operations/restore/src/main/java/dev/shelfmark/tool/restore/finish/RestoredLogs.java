@@ -15,7 +15,16 @@ import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
 
 /** Makes sure that the leaders' logs are as the restore has written them. */
-record RestoredLogs(NewCluster cluster, Plan plan) {
+final class RestoredLogs {
+
+    private final NewCluster cluster;
+    private final Plan plan;
+
+    RestoredLogs(NewCluster cluster, Plan plan) {
+        this.cluster = cluster;
+        this.plan = plan;
+    }
+
     /**
      * Sets the log start offsets that restored leaders have lost, and returns how many were set. They get lost when a
      * broker's first start fails, because the broker then empties its checkpoint file.

@@ -29,10 +29,8 @@ import org.apache.kafka.common.header.internals.RecordHeader;
 /**
  * Writes the saved records of compacted topics, which get new offsets. We first read what a topic holds, so that a run
  * that follows a failed or killed one writes only the rest.
- *
- * @param forKafkasTools the options with which Kafka's own tools reach the cluster
  */
-record SavedRecords(NewCluster cluster, Plan plan, String forKafkasTools) {
+final class SavedRecords {
     /** More than a batch with one record needs, not counting the record's key, value and headers. */
     private static final int BYTES_PER_BATCH = 128;
 
@@ -40,6 +38,17 @@ record SavedRecords(NewCluster cluster, Plan plan, String forKafkasTools) {
 
     /** Twice what a backup saves of one topic. */
     private static final int MAX_REQUEST_BYTES = 32 * 1024 * 1024;
+
+    private final NewCluster cluster;
+    private final Plan plan;
+    private final String forKafkasTools;
+
+    /** @param forKafkasTools the options with which Kafka's own tools reach the cluster */
+    SavedRecords(NewCluster cluster, Plan plan, String forKafkasTools) {
+        this.cluster = cluster;
+        this.plan = plan;
+        this.forKafkasTools = forKafkasTools;
+    }
 
     /** What is left to do for a topic. */
     record Pending(TopicInfo topic, List<SavedRecord> missing, long foreign) {}

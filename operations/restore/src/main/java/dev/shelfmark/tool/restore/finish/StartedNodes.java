@@ -12,12 +12,20 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
-/**
- * Checks that the nodes have started from the restored metadata, and waits for their leaders.
- *
- * @param forKafkasTools the options with which Kafka's own tools reach the cluster
- */
-record StartedNodes(NewCluster cluster, Plan plan, String forKafkasTools) {
+/** Checks that the nodes have started from the restored metadata, and waits for their leaders. */
+final class StartedNodes {
+
+    private final NewCluster cluster;
+    private final Plan plan;
+    private final String forKafkasTools;
+
+    /** @param forKafkasTools the options with which Kafka's own tools reach the cluster */
+    StartedNodes(NewCluster cluster, Plan plan, String forKafkasTools) {
+        this.cluster = cluster;
+        this.plan = plan;
+        this.forKafkasTools = forKafkasTools;
+    }
+
     /**
      * Waits until the cluster answers, checks that it has the planned id, and returns the names of the planned topics
      * that are missing.

@@ -23,7 +23,16 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 
 /** Gives the restored topics their saved retention again. */
-record SuspendedRetention(NewCluster cluster, Plan plan) {
+final class SuspendedRetention {
+
+    private final NewCluster cluster;
+    private final Plan plan;
+
+    SuspendedRetention(NewCluster cluster, Plan plan) {
+        this.cluster = cluster;
+        this.plan = plan;
+    }
+
     /** Decides for each topic with restored segments which of its saved limits can be set again. */
     List<RetentionChange> changes() {
         Set<String> tiered = plan.tiered().stream().map(Plan.Partition::topic).collect(Collectors.toSet());

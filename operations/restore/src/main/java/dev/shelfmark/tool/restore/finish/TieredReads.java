@@ -13,12 +13,20 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 
 /** Tests that the brokers serve the restored records. */
-record TieredReads(NewCluster cluster, Plan plan) {
+final class TieredReads {
     /** By default, a broker queues up to 100 remote reads and rejects any further ones. */
     private static final int READS_AT_ONCE = 50;
 
     private static final Map<String, Object> READER =
             Map.of("isolation.level", "read_uncommitted", "max.partition.fetch.bytes", 64 * 1024);
+
+    private final NewCluster cluster;
+    private final Plan plan;
+
+    TieredReads(NewCluster cluster, Plan plan) {
+        this.cluster = cluster;
+        this.plan = plan;
+    }
 
     /**
      * Reads the first and the last restored record of each partition that still has restored records, and returns the

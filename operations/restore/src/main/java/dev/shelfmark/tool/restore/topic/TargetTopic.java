@@ -28,10 +28,8 @@ import org.apache.kafka.common.utils.Utils;
  * The topic into which the records are copied. Each partition always holds a prefix of its source's records, without
  * holes or duplicates. The topic itself therefore shows where an interrupted copy should continue, and we need no other
  * state.
- *
- * @param checkpoint is called often. It may show progress, or throw to stop the work
  */
-record TargetTopic(KafkaClients kafka, String name, RemoteStorage storage, Runnable checkpoint) {
+final class TargetTopic {
 
     private static final Duration POLL = Duration.ofMillis(500);
     private static final Duration IDLE_LIMIT = Duration.ofMinutes(1);
@@ -42,6 +40,19 @@ record TargetTopic(KafkaClients kafka, String name, RemoteStorage storage, Runna
      */
     private static final Map<String, Object> PRODUCER_DEFAULTS =
             Map.of("compression.type", "zstd", "batch.size", 256 << 10, "max.request.size", 32 << 20);
+
+    private final KafkaClients kafka;
+    private final String name;
+    private final RemoteStorage storage;
+    private final Runnable checkpoint;
+
+    /** @param checkpoint is called often. It may show progress, or throw to stop the work */
+    TargetTopic(KafkaClients kafka, String name, RemoteStorage storage, Runnable checkpoint) {
+        this.kafka = kafka;
+        this.name = name;
+        this.storage = storage;
+        this.checkpoint = checkpoint;
+    }
 
     /**
      * How much of a partition has been copied.

@@ -29,11 +29,19 @@ import org.apache.kafka.storage.internals.log.ProducerStateEntry;
 import org.apache.kafka.storage.internals.log.ProducerStateManager;
 
 /** Reads the indexes of one segment. Each method fetches its index, and fails if that is malformed. */
-public record SegmentIndexes(RemoteStorage storage, RemoteLogSegmentMetadata segment) {
+public final class SegmentIndexes {
 
     private static final int OFFSET_ENTRY_BYTES = 8;
     private static final int TIME_ENTRY_BYTES = 12;
     private static final int ABORT_ENTRY_BYTES = 34;
+
+    private final RemoteStorage storage;
+    private final RemoteLogSegmentMetadata segment;
+
+    public SegmentIndexes(RemoteStorage storage, RemoteLogSegmentMetadata segment) {
+        this.storage = storage;
+        this.segment = segment;
+    }
 
     /** An entry of the offset index. Reading from the byte {@code position} onwards reaches {@code offset}. */
     public record OffsetEntry(long offset, int position) {}

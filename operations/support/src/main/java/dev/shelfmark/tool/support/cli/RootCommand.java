@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Stack;
 import java.util.UUID;
 import java.util.concurrent.Callable;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -26,8 +25,6 @@ import picocli.CommandLine.Spec;
 /** The top-level command, which parses the command line and gives each subcommand its context. Alone, it prints the usage. */
 @Command(name = "shelfmark")
 public abstract class RootCommand implements Callable<Integer>, TopicCopy.Opener {
-    /** Sixteen bytes in base64 leave only these four letters for the last place. */
-    private static final Pattern HYPHENATED_ID = Pattern.compile("-[A-Za-z0-9_-]{20}[AQgw]");
 
     @Option(
             names = "--debug",
@@ -104,7 +101,7 @@ public abstract class RootCommand implements Callable<Integer>, TopicCopy.Opener
                     command.commandLine(),
                     "an argument has bytes that are not text in this locale; set LC_ALL to the locale in which you typed it");
         }
-        allowHyphenatedValues(arguments, command);
+        HyphenatedValues.prepare(arguments, command);
         return false;
     }
 
@@ -116,26 +113,5 @@ public abstract class RootCommand implements Callable<Integer>, TopicCopy.Opener
     public Integer call() {
         spec.commandLine().usage(spec.commandLine().getErr());
         return ExitCode.USAGE.code();
-    }
-
-    /**
-     * Keeps the parser from taking a value for an option. A topic's name may begin with a hyphen, and so do one in 64 of the
-     * ids that older versions of Kafka have made.
-     */
-    private static void allowHyphenatedValues(Stack<String> arguments, CommandSpec command) {
-        spellOutHelp(arguments);
-        // Only if there is such an id, because it makes the error about a misspelt option less clear.
-        boolean hasHyphenatedId = arguments.stream().anyMatch(HYPHENATED_ID.asMatchPredicate());
-        command.parser().unmatchedOptionsArePositionalParams(hasHyphenatedId);
-    }
-
-    /** The commands do not declare {@code -h}: the parser would take every value that begins like this for it. */
-    private static void spellOutHelp(Stack<String> arguments) {
-        // The first argument is on the top. What follows "--" is never an option.
-        for (int i = arguments.size() - 1; i >= 0 && !arguments.get(i).equals("--"); i--) {
-            if (arguments.get(i).equals("-h")) {
-                arguments.set(i, "--help");
-            }
-        }
     }
 }

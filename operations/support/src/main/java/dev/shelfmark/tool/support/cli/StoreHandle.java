@@ -99,9 +99,7 @@ public final class StoreHandle {
      */
     public List<ClusterStatus> statuses() {
         warned = true;
-        return schemaAdministration().clusters().stream()
-                .map(cluster -> ClusterStatus.read(schemaAdministration(), cluster.clusterId(), context.now()))
-                .toList();
+        return ClusterStatus.readAll(schemaAdministration(), context.now());
     }
 
     /** Reads the status of one cluster, without asking Kafka. */

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  *       clusters apart, even if the original is stopped.
  * </ol>
  */
-public record ClusterIdentity(CatalogueStore store, Brokers brokers) {
+public final class ClusterIdentity {
 
     /** Names no command, because every cure for a single cluster would harm one of two. */
     public static final String ADVICE =
@@ -67,6 +67,14 @@ public record ClusterIdentity(CatalogueStore store, Brokers brokers) {
 
     private static final Set<Refusal.Kind> PAUSES_OF_A_COPY =
             Set.of(Refusal.Kind.DUPLICATE_BROKER, Refusal.Kind.FOREIGN_PROCESS, Refusal.Kind.OLDER_DISKS);
+
+    private final CatalogueStore store;
+    private final Brokers brokers;
+
+    public ClusterIdentity(CatalogueStore store, Brokers brokers) {
+        this.store = store;
+        this.brokers = brokers;
+    }
 
     /** Fails if there is a {@linkplain #signOfSecondCluster sign of a second cluster}. */
     public void requireNoSecondCluster(Instant now) {

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
  * two concurrent writers succeeds. If the response to a write is lost, we read the record back to find out whether the
  * write was applied.
  */
-public record ClusterRecords(StoreAdministration administration, Clock clock, String user) {
+public final class ClusterRecords {
 
     private static final String HOW_TO_REGISTER =
             "To register a cluster, run 'shelfmark init' if it is new, 'shelfmark migrate' if its metadata is in Kafka's "
@@ -43,6 +43,16 @@ public record ClusterRecords(StoreAdministration administration, Clock clock, St
 
     private static final int ATTEMPTS = 10;
     private static final Duration PAUSE = Duration.ofMillis(500);
+
+    private final StoreAdministration administration;
+    private final Clock clock;
+    private final String user;
+
+    public ClusterRecords(StoreAdministration administration, Clock clock, String user) {
+        this.administration = administration;
+        this.clock = clock;
+        this.user = user;
+    }
 
     /**
      * Returns the failure for an unregistered cluster. Its message lists up to ten registered clusters and the next

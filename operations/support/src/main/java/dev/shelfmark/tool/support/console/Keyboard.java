@@ -4,13 +4,21 @@ import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.threads.DaemonThreads;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.Reader;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /** Reads an operator's answers from the terminal. */
-public record Keyboard(BufferedReader in) {
+public final class Keyboard {
+
+    private final BufferedReader in;
+
+    /** Creates a keyboard that reads lines from a terminal. */
+    public Keyboard(Reader in) {
+        this.in = new BufferedReader(in);
+    }
 
     /** Returns the next line; empty if the input ends, the time is up, or the command is stopped. */
     public Optional<String> readLine(Duration limit, BooleanSupplier stopped) {

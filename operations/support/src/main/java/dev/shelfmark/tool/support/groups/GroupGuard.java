@@ -32,7 +32,17 @@ import java.util.stream.Collectors;
  * below 100     is further back    refused, with the range's {@link GroupAdvice}
  * </pre>
  */
-public record GroupGuard(Groups groups, SkipOption option, Messages messages) {
+public final class GroupGuard {
+
+    private final Groups groups;
+    private final SkipOption option;
+    private final Messages messages;
+
+    public GroupGuard(Groups groups, SkipOption option, Messages messages) {
+        this.groups = groups;
+        this.option = option;
+        this.messages = messages;
+    }
 
     /** Lists the groups that have not passed the ranges, and fails unless {@link #clear} would succeed. Changes nothing. */
     public void check(Collection<LostRange> ranges) {

@@ -34,7 +34,7 @@ import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.apache.kafka.common.internals.Topic;
 
 /** Implements {@link Groups} with Kafka's admin client. */
-public record KafkaGroups(KafkaClients kafka) implements Groups {
+public final class KafkaGroups implements Groups {
 
     /** Somewhat longer than the default of {@code auto.commit.interval.ms}. */
     private static final Duration COMMIT_INTERVAL = Duration.ofSeconds(6);
@@ -43,6 +43,12 @@ public record KafkaGroups(KafkaClients kafka) implements Groups {
     private static final Duration BETWEEN_LISTINGS = Duration.ofMillis(500);
 
     private static final Set<GroupState> WITHOUT_MEMBERS = Set.of(GroupState.EMPTY, GroupState.DEAD);
+
+    private final KafkaClients kafka;
+
+    public KafkaGroups(KafkaClients kafka) {
+        this.kafka = kafka;
+    }
 
     /**
      * Lists twice, because Kafka's list silently omits a group while its coordinator moves.

@@ -21,7 +21,13 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Implements {@link Reassigner} with Kafka's admin client. */
-record KafkaReassigner(KafkaClients kafka) implements Reassigner {
+final class KafkaReassigner implements Reassigner {
+
+    private final KafkaClients kafka;
+
+    KafkaReassigner(KafkaClients kafka) {
+        this.kafka = kafka;
+    }
 
     @Override
     public Map<TopicPartition, Reassignment> reassignments() {

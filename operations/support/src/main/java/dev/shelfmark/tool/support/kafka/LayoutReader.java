@@ -22,7 +22,13 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * Reads a {@link ClusterLayout}. It sends no requests to partition leaders, so it works while they are down, and it
  * only asks for the settings that this login may read.
  */
-record LayoutReader(KafkaClients kafka) {
+final class LayoutReader {
+
+    private final KafkaClients kafka;
+
+    LayoutReader(KafkaClients kafka) {
+        this.kafka = kafka;
+    }
 
     ClusterLayout read(Map<Integer, Boolean> registeredBrokers) {
         Set<String> names = kafka.get(

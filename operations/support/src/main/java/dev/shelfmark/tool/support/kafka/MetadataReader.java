@@ -14,13 +14,19 @@ import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
-/**
- * Reads the metadata topic, one partition at a time. Not thread-safe.
- *
- * @param stall how long a read may go without progress before it fails
- */
-public record MetadataReader(KafkaConnection connection, Consumer<byte[], byte[]> consumer, Duration stall)
-        implements AutoCloseable {
+/** Reads the metadata topic, one partition at a time. Not thread-safe. */
+public final class MetadataReader implements AutoCloseable {
+
+    private final KafkaConnection connection;
+    private final Consumer<byte[], byte[]> consumer;
+    private final Duration stall;
+
+    /** @param stall how long a read may go without progress before it fails */
+    public MetadataReader(KafkaConnection connection, Consumer<byte[], byte[]> consumer, Duration stall) {
+        this.connection = connection;
+        this.consumer = consumer;
+        this.stall = stall;
+    }
 
     /**
      * Reads a partition up to an end offset.

@@ -15,7 +15,13 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /** Sends a {@linkplain ReadProbe probe}. We never repeat its read, because each attempt would tie up another broker thread. */
-record ReadProber(KafkaLeaders leaders) {
+final class ReadProber {
+
+    private final KafkaLeaders leaders;
+
+    ReadProber(KafkaLeaders leaders) {
+        this.leaders = leaders;
+    }
 
     /** See {@link Brokers#probe}. */
     ReadProbe probe(TopicPartition partition, long sinceMs, Set<Integer> spared) {

@@ -14,12 +14,25 @@ import org.apache.kafka.common.TopicPartition;
 /**
  * Waits until consumers can see every record that the leaders of a topic have. A command that was killed may have left
  * records above the high watermark, which its next run would write again. Only their producer's sequence shows them.
- *
- * @param firstProducerId lower ids come from another cluster, so their sequences say nothing about these logs
- * @param checkpoint is called often. It may show progress, or throw to stop the work
  */
-public record ReplicationWait(KafkaClients kafka, String topic, long firstProducerId, Runnable checkpoint) {
+public final class ReplicationWait {
     private static final Duration POLL = Duration.ofMillis(500);
+
+    private final KafkaClients kafka;
+    private final String topic;
+    private final long firstProducerId;
+    private final Runnable checkpoint;
+
+    /**
+     * @param firstProducerId lower ids come from another cluster, so their sequences say nothing about these logs
+     * @param checkpoint is called often. It may show progress, or throw to stop the work
+     */
+    public ReplicationWait(KafkaClients kafka, String topic, long firstProducerId, Runnable checkpoint) {
+        this.kafka = kafka;
+        this.topic = topic;
+        this.firstProducerId = firstProducerId;
+        this.checkpoint = checkpoint;
+    }
 
     /**
      * Returns the partitions' offsets once they include those records, and fails if they do not at the deadline.
