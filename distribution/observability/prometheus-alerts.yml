@@ -223,7 +223,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Broker {{ $labels.broker }}: the catalogue does not answer"
-          description: "Nothing tiered can be read or uploaded. The broker's log names the reason after 'the database cannot be reached' or 'the catalogue is not ready', whichever is later."
+          description: "Nothing is uploaded, and tiered data is read at most from memory. The broker's log names the reason after 'the database cannot be reached' or 'the catalogue is not ready', whichever is later."
           runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/metrics.md#shelfmarknotready"
       - alert: ShelfmarkJournalNotWritable
         expr: shelfmark_journal_writable == 0
@@ -259,7 +259,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Broker {{ $labels.broker }} answers from memory because the database is away"
-          description: "After cache.outage.max.staleness.ms reads of tiered data fail retriably."
+          description: "Uploads wait. Do not restart the broker or move its leaders, because their tiered data could then not be read."
           runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/metrics.md#shelfmarkstaleanswers"
       - alert: ShelfmarkWritesQueue
         expr: min_over_time(shelfmark_waiting_writes[5m]) > 0

@@ -56,7 +56,7 @@ tests:
           - exp_labels: {severity: critical, broker: "1"}
             exp_annotations:
               summary: "Broker 1: the catalogue does not answer"
-              description: "Nothing tiered can be read or uploaded. The broker's log names the reason after 'the database cannot be reached' or 'the catalogue is not ready', whichever is later."
+              description: "Nothing is uploaded, and tiered data is read at most from memory. The broker's log names the reason after 'the database cannot be reached' or 'the catalogue is not ready', whichever is later."
               runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/metrics.md#shelfmarknotready"
   - name: a first outage of the database, and a later one
     interval: 15s
@@ -73,7 +73,7 @@ tests:
           - exp_labels: {severity: warning, broker: "1"}
             exp_annotations:
               summary: "Broker 1 answers from memory because the database is away"
-              description: "After cache.outage.max.staleness.ms reads of tiered data fail retriably."
+              description: "Uploads wait. Do not restart the broker or move its leaders, because their tiered data could then not be read."
               runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/metrics.md#shelfmarkstaleanswers"
       - {eval_time: 25m, alertname: ShelfmarkStaleAnswers, exp_alerts: []}
       - {<<: *stale, eval_time: 33m}

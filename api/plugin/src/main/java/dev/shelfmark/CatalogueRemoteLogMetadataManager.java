@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * exception too, so that Kafka does not count a failed upload.
  *
  * <p>If no segment holds an offset inside the log, a lookup on those threads gets the next segment, so that consumers
- * pass the gap. Every other caller gets an empty answer.
+ * pass the gap. Every other caller gets an empty answer. A leader also answers those threads from memory for as long as
+ * an outage of the database lasts.
  *
  * <p>Thread-safe. Before {@link #configure}, reads and writes throw {@link IllegalStateException}.
  */

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Apart from followers' polls, no answer is staler than {@link CatalogueSettings} allows. If the store cannot
  * confirm the cached state in time, the call throws a {@link StoreException} or a {@link CatalogueException}, because
  * Kafka would act on an empty answer by deleting data. During an outage, the cache may still answer for a limited time
- * if this broker leads the partition.
+ * if this broker leads the partition. Beyond that, callers decide for themselves what a {@link #rememberedIndex} proves.
  *
  * <p>Lookups take a function that creates the answer in the caller's own type. Thread-safe.
  */
@@ -268,6 +268,22 @@ public final class SegmentCatalogue {
                 .map(index -> new KnownSegments(index, Long.MIN_VALUE));
     }
 
+    /**
+     * Returns what a leader has in memory of a partition, without asking the store or the guard. Returns empty unless
+     * the store has confirmed the index within the given time and during this leadership, no commit is in doubt since,
+     * and the partition is not being deleted.
+     */
+    public Optional<PartitionIndex> rememberedIndex(PartitionKey key, Duration maxAge) {
+        return Optional.ofNullable(cache.getIfPresent(key))
+                .map(cached -> confirmedWhileLeading(key, cached, maxAge))
+                .filter(index -> index.summary().deletion() == PartitionDeletion.NONE);
+    }
+
+    private @Nullable PartitionIndex confirmedWhileLeading(PartitionKey key, CachedPartition cached, Duration maxAge) {
+        Long firstLedAt = firstLed.get(key);
+        return firstLedAt == null ? null : cached.checkedSince(earliestCheck(maxAge, firstLedAt));
+    }
+
     /** Returns one epoch's entry in the {@link #highestOffsets}. */
     public Optional<Long> highestOffset(PartitionKey key, int epoch) {
         return Optional.ofNullable(highestOffsets(key).get(epoch));
@@ -446,10 +462,8 @@ public final class SegmentCatalogue {
             return fresh;
         }
         ReadPolicy caller = reads.readPolicy.get();
-        Long firstLedAt = firstLed.get(key);
-        PartitionIndex stale = firstLedAt != null && caller.cacheInOutage()
-                ? cached.checkedSince(earliestCheck(settings.outageMaxStaleness(), firstLedAt))
-                : null;
+        PartitionIndex stale =
+                caller.cacheInOutage() ? confirmedWhileLeading(key, cached, settings.outageMaxStaleness()) : null;
         if (stale == null) {
             circuitBreaker.checkAllowed(caller);
             return refresh(key, cached, since, caller.idleTimeout());

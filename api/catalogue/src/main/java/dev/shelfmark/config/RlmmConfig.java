@@ -155,9 +155,10 @@ public final class RlmmConfig {
                         300_000L,
                         atLeastMs(0),
                         MEDIUM,
-                        "How long a partition that this broker leads is still answered from memory while the store "
-                                + "cannot be reached, in milliseconds. After that, reads of tiered data fail with an "
-                                + "error that clients retry.")
+                        "How long the broker relies on the state of its cluster, and on what it has in memory, while the "
+                                + "store cannot be reached, in milliseconds. Unless you set this, a leader goes on "
+                                + "serving consumers from memory after that time, for as long as the outage lasts. If you "
+                                + "set it, even to its default, their reads of tiered data fail from then on.")
                 .define(
                         CLUSTER_STATE_POLL_MS,
                         LONG,
@@ -325,6 +326,16 @@ public final class RlmmConfig {
     public Duration longLease() {
         Duration outage = Collections.max(List.of(duration(CACHE_OUTAGE_MAX_STALENESS_MS), MIN_LEASE));
         return outage.plus(clusterStatePoll());
+    }
+
+    /**
+     * Returns for how long a leader may serve consumers from memory during an outage. There is no limit in practice
+     * unless the operator has set one.
+     */
+    public Duration outageReadLimit() {
+        return values.originals().containsKey(CACHE_OUTAGE_MAX_STALENESS_MS)
+                ? duration(CACHE_OUTAGE_MAX_STALENESS_MS)
+                : Duration.ofMillis(MAX_MS);
     }
 
     /** Returns how long this broker relies on a poll that found a migration or a rollback under way. */

@@ -4,6 +4,7 @@ import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.CoordinationState;
@@ -62,6 +63,14 @@ final class Database {
 
     CoordinationState coordination() {
         return primary.coordination(CLUSTER).orElseThrow();
+    }
+
+    /** Writes the next revision of the cluster's record, as the command does. */
+    void setState(ClusterState state, CatalogueCondition condition) {
+        loop.note("the cluster becomes " + state + " (" + condition + ")");
+        long revision = primary.store.cluster(CLUSTER).orElseThrow().revision() + 1;
+        ClusterRecord next = new ClusterRecord(CLUSTER, state, revision, Instant.EPOCH, "operator", "", condition);
+        primary.write(loop.nanoTime(), store -> store.administration().putCluster(next));
     }
 
     boolean isUp() {

@@ -135,6 +135,16 @@ final class History {
         checkHealing();
     }
 
+    /** Continues a history that has {@linkplain #run run} with a {@link LongOutage}, after which it must heal again. */
+    LongOutage continueWithALongOutage() {
+        LongOutage outage = new LongOutage(loop, database, cluster, operator);
+        // A copy is kept out by its outdated checkpoint, which a rollback and a new cutover would bring up to date.
+        outage.run(!caused.contains(Fault.COPY_OF_A_BROKER_STARTS));
+        caused.add(Fault.OPERATOR_REPAIRS);
+        checkHealing();
+        return outage;
+    }
+
     private void cause(Fault fault) {
         switch (fault) {
             case FAILOVER -> soon(this::failOver);

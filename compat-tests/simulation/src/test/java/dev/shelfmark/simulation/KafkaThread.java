@@ -1,5 +1,6 @@
 package dev.shelfmark.simulation;
 
+import java.util.Optional;
 import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 
@@ -26,6 +27,19 @@ enum KafkaThread {
     void enter() {
         if (!Thread.currentThread().getName().equals(threadName)) {
             Thread.currentThread().setName(threadName);
+        }
+    }
+
+    /** Runs a task under this thread's name. Returns why the plugin refused it, or empty if it answered. */
+    Optional<String> refusalOf(Task task) {
+        enter();
+        try {
+            task.run();
+            return Optional.empty();
+        } catch (ReplicaNotAvailableException retriable) {
+            return Optional.of(String.valueOf(retriable.getMessage()));
+        } catch (RemoteStorageException e) {
+            throw new AssertionError("the plugin has thrown what Kafka does not retry quietly", e);
         }
     }
 

@@ -87,8 +87,8 @@ final class Partition {
         highestAcknowledged = -1;
     }
 
-    /** Destroys every object that has a log's record at this offset. */
-    void loseObjectsWith(long offset, Replica log) {
+    /** Destroys every object that has a log's record at this offset, and returns them. */
+    List<RemoteLogSegmentMetadata> loseObjectsWith(long offset, Replica log) {
         List<RemoteLogSegmentMetadata> lost = bucket.values().stream()
                 .filter(object -> log.holds(object, offset))
                 .toList();
@@ -98,6 +98,16 @@ final class Partition {
                 .flatMapToLong(object -> LongStream.rangeClosed(object.startOffset(), object.endOffset()))
                 .filter(each -> bucket.values().stream().noneMatch(object -> log.holds(object, each)))
                 .forEach(each -> lostRecords.add(new EpochOffset(log.epochAt(each), each)));
+        return lost;
+    }
+
+    /** Puts lost objects back, as from a versioned bucket. Their records must be readable once a repair has run. */
+    void restoreObjects(List<RemoteLogSegmentMetadata> objects, Replica log) {
+        for (RemoteLogSegmentMetadata object : objects) {
+            bucket.put(object.remoteLogSegmentId().id(), object);
+            lostSegments.remove(object.remoteLogSegmentId().id());
+            lostRecords.removeIf(record -> log.holds(object, record.offset()));
+        }
     }
 
     /** Returns the first offset of a log, from this one on, whose record has not been lost. */
@@ -109,10 +119,12 @@ final class Partition {
         return offset;
     }
 
-    /** Kafka has learned how far a replica is tiered, and drops its local copies at once. */
+    /** Kafka has learned how far a replica is tiered, and usually drops its local copies at once. */
     void onTold(Replica replica, long highestTiered) {
         replica.highestTiered = Math.max(replica.highestTiered, highestTiered);
-        replica.dropLocalSegments(replica.highestTiered);
+        if (!replica.keepsTieredRecords) {
+            replica.dropLocalSegments(replica.highestTiered);
+        }
     }
 
     @Override

@@ -35,6 +35,9 @@ final class Replica {
     /** Whether it fetches nothing, although its broker runs. */
     boolean isLagging;
 
+    /** Whether its local retention has yet to run, so that tiered records stay on its disk. */
+    boolean keepsTieredRecords;
+
     /** Kafka saves the log start offset once a minute, so a kill sets it back. */
     long savedLogStart;
 

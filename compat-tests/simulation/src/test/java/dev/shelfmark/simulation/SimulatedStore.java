@@ -40,6 +40,10 @@ final class SimulatedStore implements CatalogueStore {
     Server detour;
 
     boolean isCutOff;
+    boolean isLoginRejected;
+
+    /** Whether the process is to be cut off between the commit that finishes an upload and its answer. */
+    boolean isCutOffInNextUpload;
 
     /** The partition of each read so far. */
     final List<PartitionKey> reads = new ArrayList<>();
@@ -56,6 +60,9 @@ final class SimulatedStore implements CatalogueStore {
         Server server = detour != null ? detour : database.primary();
         if (process.hasEnded() || isCutOff || (detour == null && !database.isUp())) {
             throw new StoreException.Unavailable("connection refused", null);
+        }
+        if (isLoginRejected) {
+            throw new StoreException.AccessDenied("the password is wrong", null);
         }
         if (!database.isBehindPooler) {
             requireSameAsLast(server);
@@ -111,7 +118,13 @@ final class SimulatedStore implements CatalogueStore {
     @Override
     public CommitResult commit(PartitionKey key, PartitionCommit commit) {
         commit.requireAtMost(MAX_SEGMENTS, key);
-        return write(store -> store.commit(key, commit));
+        CommitResult result = write(store -> store.commit(key, commit));
+        if (isCutOffInNextUpload && commit.segments().stream().anyMatch(SegmentRecord::finished)) {
+            isCutOffInNextUpload = false;
+            isCutOff = true;
+            throw new StoreException.OutcomeUnknown("the answer was lost", null);
+        }
+        return result;
     }
 
     @Override

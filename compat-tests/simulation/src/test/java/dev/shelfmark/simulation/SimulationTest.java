@@ -3,6 +3,8 @@ package dev.shelfmark.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.function.Function;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,6 +54,25 @@ class SimulationTest {
     }
 
     @Test
+    void aDozenLongOutages() {
+        if (REPLAYED_SEED != null) {
+            runWithALongOutage(REPLAYED_SEED);
+            return;
+        }
+        long served = LongStream.range(0, 12)
+                .filter(seed -> runWithALongOutage(seed).servedAfterTheLease() > 0)
+                .count();
+
+        assertThat(served).as("histories with answers after the lease").isPositive();
+    }
+
+    @Test
+    @Tag("long-plugin")
+    void threeHundredMoreLongOutages() {
+        LongStream.range(12, 312).forEach(SimulationTest::runWithALongOutage);
+    }
+
+    @Test
     @Tag("integration")
     void aSeedGivesTheSameHistory() {
         for (long seed = 0; seed < 20; seed++) {
@@ -60,10 +81,18 @@ class SimulationTest {
     }
 
     private static History run(long seed) {
+        return run(seed, Function.identity());
+    }
+
+    private static LongOutage runWithALongOutage(long seed) {
+        return run(seed, History::continueWithALongOutage);
+    }
+
+    private static <T> T run(long seed, Function<History, T> sequel) {
         History history = new History(seed);
         try {
             history.run();
-            return history;
+            return sequel.apply(history);
         } catch (AssertionError | RuntimeException e) {
             List<String> notes = history.notes();
             throw new AssertionError(

@@ -1,7 +1,12 @@
 package dev.shelfmark.simulation;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 
 /**
@@ -9,6 +14,17 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
  * refused, but never wrong. Answers about expired records do not count: a leader may not have learned the log start yet.
  */
 record TieredReads(BrokerProcess broker, Partition partition, Replica replica) {
+
+    /** Reads, seeks and searches all that is tiered. Returns false if anything was refused. */
+    boolean tryEverything(EventLoop loop) {
+        boolean isAnswered = KafkaThread.READER.run(loop, this::readTieredRecords);
+        isAnswered &= KafkaThread.READER.run(loop, this::seekEveryTieredRecord);
+        for (long offset = replica.logStart; offset < replica.localStart(); offset += 7) {
+            long from = offset;
+            isAnswered &= KafkaThread.READER.run(loop, () -> findAbortedTransaction(from));
+        }
+        return isAnswered;
+    }
 
     /** A consumer gets past whatever has been given up, and skips nothing else. */
     void readTieredRecords() throws RemoteStorageException {
@@ -39,6 +55,29 @@ record TieredReads(BrokerProcess broker, Partition partition, Replica replica) {
             }
             partition.passes += first > offset ? 1 : 0;
             offset = Math.min(found.endOffset() + 1, replica.endOf(replica.epochAt(first)));
+        }
+    }
+
+    /**
+     * Kafka seeks by time in each epoch's list, and only afterwards on its disk, from which local retention may by then
+     * have dropped whatever is tiered. If a record is in neither, a seek for its timestamp lands too late.
+     */
+    void seekEveryTieredRecord() throws RemoteStorageException {
+        // A reader does not ask this. It ends the cycle of retention that our only thread may have run before.
+        boolean unused = broker.plugin.isReady(partition.id);
+        long firstThatStays = Math.max(
+                replica.localStart(),
+                Objects.requireNonNullElse(replica.segments.floor(replica.highestTiered + 1), 0L));
+        for (int epoch : List.copyOf(replica.retainedEpochs())) {
+            List<RemoteLogSegmentMetadata> listed = new ArrayList<>();
+            broker.plugin.listRemoteLogSegments(partition.id, epoch).forEachRemaining(listed::add);
+            listed.removeIf(segment -> segment.state() != RemoteLogSegmentState.COPY_SEGMENT_FINISHED);
+            LongStream.range(Math.max(partition.retainedFrom, replica.logStart), firstThatStays)
+                    .filter(offset -> replica.epochAt(offset) == epoch)
+                    .filter(offset -> partition.firstIntact(replica, offset) == offset)
+                    .filter(offset -> listed.stream().noneMatch(segment -> replica.holds(segment, offset)))
+                    .findFirst()
+                    .ifPresent(offset -> broker.violate("seeks past offset " + offset + " of " + partition));
         }
     }
 

@@ -126,10 +126,30 @@ public final class PartitionIndex {
                 .findFirst();
     }
 
+    /**
+     * Follows an epoch's finished segments from an offset on, and returns the offset at which they break off. For
+     * example, with segments from 0 to 9, 10 to 19 and 30 to 39, the result is 20 for any offset up to 20. A
+     * {@link #lookup} finds a segment for each offset on the way.
+     */
+    public long firstMissing(int epoch, long offset) {
+        long missing = offset;
+        for (int c = firstChunkThatMayHold(offset); c < chunks.length && firstStartOffsets[c] <= missing; c++) {
+            SegmentChunk chunk = chunks[c];
+            for (int i = 0; i < chunk.size() && chunk.startOffset(i) <= missing; i++) {
+                if (chunk.endOffset(i) >= missing && chunk.finished(i) && chunk.holds(i, epoch, missing)) {
+                    missing = chunk.lastOffsetIn(i, epoch) + 1;
+                }
+            }
+        }
+        return missing;
+    }
+
+    private int firstChunkThatMayHold(long offset) {
+        return Math.max(0, SegmentChunk.floor(firstStartOffsets, offset - summary.maxOffsetSpan() - 1));
+    }
+
     private Optional<SegmentRecord> next(int epoch, long offset, boolean needsTxnIndex) {
-        for (int c = Math.max(0, SegmentChunk.floor(firstStartOffsets, offset - summary.maxOffsetSpan() - 1));
-                c < chunks.length;
-                c++) {
+        for (int c = firstChunkThatMayHold(offset); c < chunks.length; c++) {
             SegmentChunk chunk = chunks[c];
             if ((needsTxnIndex && !chunk.anyTxnIndex())
                     || chunk.maxEndOffset() < offset

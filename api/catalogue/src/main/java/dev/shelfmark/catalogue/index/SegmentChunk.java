@@ -204,6 +204,12 @@ final class SegmentChunk {
         return epochs.holds(epochs.position(epoch), offset, endOffset[i]);
     }
 
+    /** Returns the last offset that the segment holds in an epoch, which it must have. */
+    long lastOffsetIn(int i, int epoch) {
+        LeaderEpochs epochs = epochs(i);
+        return epochs == null ? endOffset[i] : epochs.heldEndOffset(epochs.position(epoch), endOffset[i]);
+    }
+
     /** Whether the segment has records of the epoch at or after the offset. */
     boolean reaches(int i, int epoch, long offset) {
         LeaderEpochs epochs = epochs(i);

@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -130,6 +131,38 @@ class PartitionIndexTest {
         assertThat(index.lookup(0, 12, reader)).isPresent();
         assertThat(index.lookup(0, 25, reader)).isEmpty();
         assertThat(index.lookup(0, 7, reader)).isEmpty();
+    }
+
+    @Test
+    void followsAnEpochsFinishedSegmentsUntilTheyBreakOff() {
+        PartitionIndex index = index(
+                finished(1, 0, 9, 1, Map.of(0, 0L)),
+                finished(2, 5, 19, 2, Map.of(0, 5L, 1, 15L)),
+                Segments.segment(3, 20, 29, Map.of(1, 20L)).toBuilder()
+                        .state(SegmentState.COPY_SEGMENT_STARTED)
+                        .finishedVersion(0)
+                        .build(),
+                finished(4, 20, 29, 4, Map.of(2, 20L)),
+                finished(5, 30, 39, 5, Map.of(1, 30L)));
+
+        assertThat(index.firstMissing(0, 0)).as("where the epoch ends").isEqualTo(15);
+        assertThat(index.firstMissing(1, 15))
+                .as("where there is only a failed upload, and a segment of another epoch")
+                .isEqualTo(20);
+        assertThat(index.firstMissing(1, 25)).isEqualTo(25);
+        assertThat(index.firstMissing(1, 30)).isEqualTo(40);
+    }
+
+    @Test
+    void followsSegmentsAcrossChunks() {
+        int lost = 2 * SegmentChunk.MAX_SIZE;
+        PartitionIndex index = index(IntStream.range(0, 3 * SegmentChunk.MAX_SIZE)
+                .filter(number -> number != lost)
+                .mapToObj(number -> finished(number, number * 10L, number * 10L + 9, 1, Map.of(0, number * 10L)))
+                .toArray(SegmentRecord[]::new));
+
+        assertThat(index.firstMissing(0, 3)).isEqualTo(lost * 10L);
+        assertThat(index.firstMissing(0, lost * 10L + 10)).isEqualTo(3 * SegmentChunk.MAX_SIZE * 10L);
     }
 
     /** Kafka continues after the end of the segment that it got, and would loop forever. */
@@ -273,6 +306,11 @@ class PartitionIndexTest {
                                 .filter(segment -> !segment.txnIndexEmpty())
                                 .filter(segment -> end(segment, e) >= at && start(segment, e) <= end(segment, e))
                                 .findFirst());
+                long missing = index.firstMissing(epoch, offset);
+                assertThat(LongStream.range(at, Math.min(missing, at + 20)))
+                        .as("epoch %d, from %d to %d", epoch, offset, missing)
+                        .allMatch(held ->
+                                index.lookup(e, held, Function.identity()).isPresent());
             }
         }
     }

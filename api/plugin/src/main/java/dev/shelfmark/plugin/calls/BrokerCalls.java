@@ -213,7 +213,12 @@ public final class BrokerCalls {
             return switch (bridge.sourceToRead()) {
                 case CATALOGUE -> ofCatalogue.get();
                 case TOPIC -> bridge.readTopic(ofTopic);
-                case NEITHER -> throw reads.reject(read);
+                case NEITHER -> {
+                    if (!reads.mayAnswerFromMemory()) {
+                        throw reads.reject(read);
+                    }
+                    yield ofCatalogue.get();
+                }
             };
         } catch (ReplicaNotAvailableException e) {
             throw reads.delayed(e);

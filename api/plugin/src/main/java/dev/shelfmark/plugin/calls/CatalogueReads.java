@@ -11,6 +11,7 @@ import dev.shelfmark.plugin.broker.EpochOffset;
 import dev.shelfmark.plugin.broker.FollowerPolls;
 import dev.shelfmark.plugin.broker.LogStartProtection;
 import dev.shelfmark.plugin.cluster.CallGate;
+import dev.shelfmark.plugin.cluster.OutageGate;
 import dev.shelfmark.plugin.failover.Failover;
 import dev.shelfmark.plugin.metrics.RlmmMetrics;
 import dev.shelfmark.plugin.writes.DeletionWrites;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
@@ -36,14 +38,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The catalogue's read path. It checks each call with the gate, converts the answer to Kafka's types, and records
- * metrics. A read that cannot be answered now throws {@link ReplicaNotAvailableException}, which Kafka retries.
- * Thread-safe.
+ * metrics. A read that cannot be answered now throws {@link ReplicaNotAvailableException}, which Kafka retries, unless
+ * the {@link OutageGate} lets memory answer it. Thread-safe.
  */
 public final class CatalogueReads {
 
     private static final Logger LOG = LoggerFactory.getLogger(CatalogueReads.class);
 
     private final CallGate gate;
+    private final OutageGate outageGate;
     private final SegmentCatalogue catalogue;
     private final Failover failover;
     private final GapPassage gaps;
@@ -55,6 +58,7 @@ public final class CatalogueReads {
 
     public CatalogueReads(
             CallGate gate,
+            OutageGate outageGate,
             SegmentCatalogue catalogue,
             Failover failover,
             GapPassage gaps,
@@ -62,6 +66,7 @@ public final class CatalogueReads {
             RlmmMetrics metrics,
             Ticker ticker) {
         this.gate = gate;
+        this.outageGate = outageGate;
         this.catalogue = catalogue;
         this.failover = failover;
         this.gaps = gaps;
@@ -73,25 +78,32 @@ public final class CatalogueReads {
 
     Optional<RemoteLogSegmentMetadata> lookup(TopicIdPartition partition, int epoch, long offset)
             throws RemoteStorageException {
-        return answer(Read.LOOKUP, partition, key -> {
-            Optional<SegmentRecord> found = catalogue.lookupOr(
-                    key,
-                    epoch,
-                    offset,
-                    () -> BrokerThread.readsForAConsumer()
-                            ? gaps.nextSegment(partition.topic(), key, new EpochOffset(epoch, offset))
-                            : Optional.empty());
-            // Only a replica discards local data because of a lookup, so a consumer's lookup need not wait for the
-            // journal.
-            if (found.isPresent() && BrokerThread.mayStartAReplica()) {
-                failover.syncBeforeAnswering(key, found.get());
-                if (Trail.isOn()) {
-                    String decision = "treated the lookup of offset " + offset + " as the start of a replica";
-                    Trail.log(partition.topic(), partition.partition(), decision);
-                }
+        return answer(
+                Read.LOOKUP,
+                partition,
+                key -> findSegment(partition, key, epoch, offset).map(toKafka(partition)),
+                () -> outageGate
+                        .admitLookup(partition, epoch, offset)
+                        .map(index -> index.lookup(epoch, offset, toKafka(partition))));
+    }
+
+    private Optional<SegmentRecord> findSegment(TopicIdPartition partition, PartitionKey key, int epoch, long offset) {
+        Optional<SegmentRecord> found = catalogue.lookupOr(
+                key,
+                epoch,
+                offset,
+                () -> BrokerThread.readsForAConsumer()
+                        ? gaps.nextSegment(partition.topic(), key, new EpochOffset(epoch, offset))
+                        : Optional.empty());
+        // Only a replica discards local data because of a lookup, so a consumer's lookup need not wait for the journal.
+        if (found.isPresent() && BrokerThread.mayStartAReplica()) {
+            failover.syncBeforeAnswering(key, found.get());
+            if (Trail.isOn()) {
+                String decision = "treated the lookup of offset " + offset + " as the start of a replica";
+                Trail.log(partition.topic(), partition.partition(), decision);
             }
-            return found.map(toKafka(partition));
-        });
+        }
+        return found;
     }
 
     Optional<RemoteLogSegmentMetadata> nextWithTxnIndex(TopicIdPartition partition, int epoch, long offset)
@@ -99,7 +111,10 @@ public final class CatalogueReads {
         return answer(
                 Read.NEXT_WITH_TXN_INDEX,
                 partition,
-                key -> catalogue.nextWithTxnIndex(key, epoch, offset, toKafka(partition)));
+                key -> catalogue.nextWithTxnIndex(key, epoch, offset, toKafka(partition)),
+                () -> outageGate
+                        .admitSearch(partition, epoch, offset)
+                        .map(index -> index.nextWithTxnIndex(epoch, offset, toKafka(partition))));
     }
 
     Optional<Long> highestOffset(TopicIdPartition partition, int epoch) throws RemoteStorageException {
@@ -134,7 +149,11 @@ public final class CatalogueReads {
     }
 
     Iterator<RemoteLogSegmentMetadata> list(TopicIdPartition partition, int epoch) throws RemoteStorageException {
-        return answer(Read.LIST_EPOCH, partition, key -> catalogue.list(key, epoch, toKafka(partition)));
+        return answer(
+                Read.LIST_EPOCH,
+                partition,
+                key -> catalogue.list(key, epoch, toKafka(partition)),
+                () -> outageGate.admitSearch(partition, epoch, 0).map(index -> index.list(epoch, toKafka(partition))));
     }
 
     long sizeInBytes(TopicIdPartition partition, int epoch) throws RemoteStorageException {
@@ -143,22 +162,47 @@ public final class CatalogueReads {
 
     private <T> T answer(Read read, TopicIdPartition partition, Function<PartitionKey, T> query)
             throws RemoteStorageException {
+        return answer(read, partition, query, Optional::empty);
+    }
+
+    /** @param fromMemory returns the answer that stands in if the query is refused, or empty if there is none */
+    private <T> T answer(
+            Read read, TopicIdPartition partition, Function<PartitionKey, T> query, Supplier<Optional<T>> fromMemory)
+            throws RemoteStorageException {
         long began = ticker.nanoTime();
         try {
             Optional<String> refusal = gate.readRefusal(began);
             if (refusal.isPresent()) {
-                metrics.recordFailure(read.label);
-                throw KafkaExceptions.notReady(refusal.get());
+                return standIn(fromMemory).orElseThrow(() -> {
+                    metrics.recordFailure(read.label);
+                    return KafkaExceptions.notReady(refusal.get());
+                });
             }
             return query.apply(gate.keyAfterLocalLogCheck(partition));
         } catch (CatalogueException.PartitionDeleted e) {
             // Kafka's own manager throws the same exception for a deleted partition.
             throw new RemoteResourceNotFoundException(recordFailure(read, e));
-        } catch (StoreException | CatalogueException e) {
+        } catch (StoreException.Unavailable | StoreException.AccessDenied | CatalogueException e) {
+            return standIn(fromMemory).orElseThrow(() -> KafkaExceptions.notReady(recordFailure(read, e)));
+        } catch (StoreException e) {
+            // The database has answered, and what it has shown may be a reason to distrust memory too.
             throw KafkaExceptions.notReady(recordFailure(read, e));
         } finally {
             metrics.call(read.label).record(ticker.nanoTime() - began);
         }
+    }
+
+    private <T> Optional<T> standIn(Supplier<Optional<T>> fromMemory) {
+        Optional<T> answer = fromMemory.get();
+        if (answer.isPresent()) {
+            metrics.answeredDuringOutage();
+        }
+        return answer;
+    }
+
+    /** Whether memory may answer the calling thread although no poll names a source of truth, as after a rejected login. */
+    boolean mayAnswerFromMemory() {
+        return outageGate.isOpen();
     }
 
     /**

@@ -24,18 +24,35 @@ import org.apache.kafka.common.TopicIdPartition;
  * </table>
  *
  * <p>Whether a partition has lost commits or is being repaired can be decided only after it has been read, so the
- * catalogue checks that with {@link Failover#guard} before every answer. Thread-safe.
+ * catalogue checks that with {@link Failover#guard} before every answer. A consumer's read that is refused here may still
+ * be answered from memory, if the {@link OutageGate} admits it. Thread-safe.
  */
-public record CallGate(
-        String clusterId,
-        ClusterLease lease,
-        CheckedServer checkedServer,
-        DatabaseCheck databaseCheck,
-        ClusterWatch watch,
-        Failover failover) {
+public final class CallGate {
 
     /** Less than the 30 s for which a repair waits until brokers have seen its lock. */
     private static final Duration OVERDUE = Duration.ofSeconds(20);
+
+    private final String clusterId;
+    private final ClusterLease lease;
+    private final CheckedServer checkedServer;
+    private final DatabaseCheck databaseCheck;
+    private final ClusterWatch watch;
+    private final Failover failover;
+
+    public CallGate(
+            String clusterId,
+            ClusterLease lease,
+            CheckedServer checkedServer,
+            DatabaseCheck databaseCheck,
+            ClusterWatch watch,
+            Failover failover) {
+        this.clusterId = clusterId;
+        this.lease = lease;
+        this.checkedServer = checkedServer;
+        this.databaseCheck = databaseCheck;
+        this.watch = watch;
+        this.failover = failover;
+    }
 
     /**
      * Whether a partition may lack rows that its summary does not count. A repair recounts the summary before it restores

@@ -59,6 +59,7 @@ public final class ClusterWatch implements AutoCloseable {
     private boolean failureLogged;
     private volatile long polledServerChanges;
     private volatile boolean closing;
+    private volatile boolean lastAnswerWasSettled;
     private volatile @Nullable String failure;
     private volatile ClusterSnapshot snapshot;
 
@@ -115,6 +116,14 @@ public final class ClusterWatch implements AutoCloseable {
     /** Returns why the last poll failed; empty if it succeeded or there was none. */
     public Optional<String> failing() {
         return Optional.ofNullable(failure);
+    }
+
+    /**
+     * Whether the last poll that the database answered found the cluster {@linkplain ClusterSnapshot#settled settled},
+     * however long ago that was. A rejected login is no answer, because it says nothing about the cluster.
+     */
+    public boolean wasLastSeenSettled() {
+        return lastAnswerWasSettled && !closing;
     }
 
     public void start(ClusterObserver receiver) {
@@ -199,6 +208,7 @@ public final class ClusterWatch implements AutoCloseable {
             }
             Examination examination = examine(began);
             ClusterSnapshot next = examination.snapshot();
+            lastAnswerWasSettled = next.settled();
             failureLogged = false;
             failure = null;
             if (outageLogged) {
@@ -219,6 +229,9 @@ public final class ClusterWatch implements AutoCloseable {
             unreachable(observer, String.valueOf(e.getMessage()));
             throw e;
         } catch (StoreException e) {
+            if (!(e instanceof StoreException.AccessDenied)) {
+                lastAnswerWasSettled = false;
+            }
             verified = false;
             failure = String.valueOf(e.getMessage());
             unknown(observer, String.valueOf(e.getMessage()), began);

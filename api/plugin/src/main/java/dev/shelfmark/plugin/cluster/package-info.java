@@ -1,4 +1,4 @@
-/** Polls the cluster's record in the background, and provides the gate that admits calls to the catalogue. */
+/** Polls the cluster's record in the background, and provides the gates that admit calls to the catalogue. */
 @NullMarked
 package dev.shelfmark.plugin.cluster;
 

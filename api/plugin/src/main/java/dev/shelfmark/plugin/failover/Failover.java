@@ -11,6 +11,7 @@ import dev.shelfmark.plugin.metrics.RlmmMetrics;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -279,6 +280,19 @@ public final class Failover {
     /** Whether a partition is quarantined, or might be if its log could have been compared with the journal. */
     public boolean mayLackRows(PartitionKey key) {
         return isQuarantined(key) || logComparison.hasFailed(key);
+    }
+
+    /** Whether the last poll showed a repair's lock that still applies to this state of a partition. */
+    public boolean isLockedAt(PartitionKey key, PartitionSummary summary) {
+        return locks.isLockedAt(key, summary);
+    }
+
+    /**
+     * Whether a state of a partition has everything that this broker has acknowledged. Unlike the {@link #guard}, this
+     * does not take the state for the database's, so it neither starts a replay nor lets the journal's entries expire.
+     */
+    public boolean hasReachedWatermark(PartitionKey key, PartitionSummary summary) {
+        return journal.watermark(key).isReachedBy(summary);
     }
 
     /** Returns this broker's partitions that are waiting for a repair, with the most serious cause first. */

@@ -71,6 +71,9 @@ public abstract class OutageContract extends PluginContract {
                         .isInstanceOf(RetriableException.class));
         assertThat(Duration.ofNanos(System.nanoTime() - since)).isGreaterThan(limit.dividedBy(2));
         assertReadsRetriable(manager, orders, "");
+        assertThatThrownBy(() -> onThread("remote-log-reader-0", () -> manager.remoteLogSegmentMetadata(orders, 0, 5)))
+                .as("a consumer, who would be served beyond that time if nobody had set it")
+                .hasCauseInstanceOf(RetriableException.class);
         faults.heal();
         awaitRecovery(() -> assertThat(readAll(manager, orders)).isEqualTo(right));
     }
