@@ -10,6 +10,8 @@ spec:
       rlmm.config.jdbc.url: ${shelfmark:/mnt/shelfmark-broker:url}
       rlmm.config.jdbc.user: ${shelfmark:/mnt/shelfmark-broker:username}
       rlmm.config.jdbc.password.file: /mnt/shelfmark-broker/password
+      # Room for consumers that wait for the database. Keep your own value if it is higher.
+      remote.log.reader.max.pending.tasks: 2000
       # Controllers get these settings too, but may lack the directory. Unlike the provider for files, this one tolerates that.
       config.providers: shelfmark
       config.providers.shelfmark.class: org.apache.kafka.common.config.provider.DirectoryConfigProvider

@@ -75,7 +75,7 @@ class InitCommandTest {
         assertThat(shell.runConfigured("init --bootstrap-server broker:9092")
                         .exits(0)
                         .out())
-                .contains("rlmm.config.store=memory");
+                .contains("rlmm.config.store=memory", "remote.log.reader.max.pending.tasks=2000");
 
         shell.brokers.settings.put(2, PLUGIN);
         assertThat(shell.runConfigured("init --bootstrap-server broker:9092")

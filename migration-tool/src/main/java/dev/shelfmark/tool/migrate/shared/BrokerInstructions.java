@@ -24,6 +24,14 @@ public final class BrokerInstructions {
     /** The broker setting that enables tiered storage. */
     public static final String TIERING = "remote.log.storage.system.enable";
 
+    /**
+     * The length of Kafka's queue of remote reads. A refused read holds one of the ten readers for 100 ms, so a few
+     * waiting consumers overflow the default of 100, and some clients stop for good at the error that they then get.
+     */
+    public static final String READ_QUEUE = "remote.log.reader.max.pending.tasks";
+
+    private static final int READ_QUEUE_LENGTH = 2_000;
+
     /** Stands for a broker's file whose path is unknown. */
     public static final String USUAL_FILE = "/etc/kafka/server.properties";
 
@@ -78,6 +86,8 @@ public final class BrokerInstructions {
                 .brokerSettings()
                 .forEach((key, value) ->
                         out.println(RlmmConfig.BROKER_PREFIX + key + "=" + value.replace("\\", "\\\\")));
+        out.println("# Room for consumers that wait for the database. Keep your own value if it is higher:");
+        out.println(READ_QUEUE + "=" + READ_QUEUE_LENGTH);
         out.println("# Then test each broker on its machine, before you restart it:");
         out.println("#   " + check(USUAL_FILE));
         out.flush();

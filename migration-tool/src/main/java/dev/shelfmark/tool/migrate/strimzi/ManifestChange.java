@@ -136,6 +136,7 @@ public final class ManifestChange {
     private boolean isOwnSetting(String key) {
         Set<String> added = Sets.union(Sets.difference(providers(after), providers(before)), Set.of(OWN_NAME));
         return isPluginsSetting(key)
+                || key.equals(BrokerInstructions.READ_QUEUE)
                 || key.equals(PROVIDERS)
                 || added.stream().anyMatch(provider -> key.startsWith(PROVIDERS + "." + provider + "."));
     }
