@@ -10,6 +10,7 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.StoreAdministration.SchemaStatus;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.FlywayException;
@@ -96,26 +97,42 @@ public final class SchemaMigrator {
 
     /** Migrates the schema, and returns a line for each step, such as a migration or a transfer of ownership. */
     public List<String> migrate() {
-        return guarded(Request.ownersChange("migration", schema.name()), lock -> {
+        Request request = Request.ownersChange("migration", schema.name());
+        return guarded(request, lock -> {
             // The pool rolls this transaction back when it gets the connection back, which releases the lock.
             lock.handle().begin();
             awaitOtherMigrations(lock);
             ownership.requireAccess(lock);
-            int found = database.withConnection(this::readVersion);
-            if (found > version.supported()) {
-                throw version.newer(found, schema);
+            try {
+                return applyPendingSteps();
+            } catch (SQLException | RuntimeException e) {
+                Optional<String> blockers = SqlErrors.isTimeout(e)
+                        ? database.withConnection(session -> OpenTransactions.describe(session, schema))
+                        : Optional.empty();
+                if (blockers.isPresent()) {
+                    throw new StoreException.Unavailable(
+                            database.translate(request, e).getMessage() + ". " + blockers.get(), e);
+                }
+                throw e;
             }
-            database.withConnection(session -> {
-                ownership.requireMovable(session);
-                ownership.createSchemas(session, database.config());
-                return true;
-            });
-            List<String> pending = database.withConnection(this::pending);
-            // Even if nothing is pending, this validates the history.
-            flyway.migrate();
-            restoreDroppedViews();
-            return pending;
         });
+    }
+
+    private List<String> applyPendingSteps() throws SQLException {
+        int found = database.withConnection(this::readVersion);
+        if (found > version.supported()) {
+            throw version.newer(found, schema);
+        }
+        database.withConnection(session -> {
+            ownership.requireMovable(session);
+            ownership.createSchemas(session, database.config());
+            return true;
+        });
+        List<String> pending = database.withConnection(this::pending);
+        // Even if nothing is pending, this validates the history.
+        flyway.migrate();
+        restoreDroppedViews();
+        return pending;
     }
 
     private void awaitOtherMigrations(Session lock) {

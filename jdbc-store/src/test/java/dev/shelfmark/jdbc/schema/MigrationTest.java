@@ -2,6 +2,7 @@ package dev.shelfmark.jdbc.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.shelfmark.jdbc.connection.JdbcStoreConfig;
 import dev.shelfmark.jdbc.connection.SchemaName;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.PGConnection;
 
 /** Creating and upgrading the schema, and refusing a schema that is not Shelfmark's. */
 @Tag("integration")
@@ -226,6 +228,41 @@ final class MigrationTest {
                     .hasMessageContaining("jdbc.lock.timeout.ms");
             audit.rollback();
             assertThat(administration.migrate()).containsExactly("audit views");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "update shelfmark.schema_history set checksum = 1 where description = 'audit views'",
+                "drop view shelfmark_audit.history"
+            })
+    void aBlockedMigrationNamesTheSessionAndHowToEndIt(String makeViewsPending) throws Exception {
+        TestDatabase database = TestServer.shared().database();
+        database.execute(makeViewsPending);
+        try (Connection audit = database.connect();
+                Connection bystander = database.connect();
+                Statement statement = audit.createStatement();
+                Statement unrelated = bystander.createStatement();
+                StoreAdministration administration = database.administration(JdbcStoreConfig.LOCK_TIMEOUT, "300")) {
+            bystander.setAutoCommit(false);
+            unrelated.execute("select count(*) from pg_class");
+            statement.execute("set application_name = 'dashboard'");
+            audit.setAutoCommit(false);
+            statement.execute("select count(*) from shelfmark_audit.segments");
+            int pid = audit.unwrap(PGConnection.class).getBackendPID();
+
+            String message = catchThrowableOfType(StoreException.Unavailable.class, administration::migrate)
+                    .getMessage();
+
+            String advice = "select pg_terminate_backend(" + pid + ")";
+            assertThat(message)
+                    .contains(
+                            "nothing was changed",
+                            ": process " + pid + " (role " + audit.getMetaData().getUserName() + ", dashboard). ")
+                    .endsWith(advice);
+            database.execute(advice);
+            assertThat(administration.migrate()).contains("audit views");
         }
     }
 
