@@ -27,6 +27,7 @@ final class AuditViews {
     static final String STEP = "audit views";
 
     private static final String SCRIPT = "migration/R__audit_views.sql";
+    private static final String SWITCH_TO_AUDIT_SCHEMA = "select set_config('search_path'";
     private static final Pattern CREATE_VIEW = Pattern.compile("(?m)^create or replace view (\\w+)");
     private static final Pattern CREATE_FUNCTION = Pattern.compile("(?m)^create or replace function (\\w+)");
     private static final String EXISTING = "select viewname from pg_catalog.pg_views where schemaname = :auditName";
@@ -64,9 +65,14 @@ final class AuditViews {
                 .equals(Optional.of((int) checksum.getValue()));
     }
 
-    /** Returns the names of the views that the script creates. */
+    /** Returns the names of the views that the script creates in the audit schema. */
     List<String> names() {
-        return CREATE_VIEW.matcher(script).results().map(view -> view.group(1)).toList();
+        String inAuditSchema = script.substring(script.indexOf(SWITCH_TO_AUDIT_SCHEMA));
+        return CREATE_VIEW
+                .matcher(inAuditSchema)
+                .results()
+                .map(view -> view.group(1))
+                .toList();
     }
 
     /** Returns the names of the functions that the views call, which run with the privileges of the view's reader. */

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 @Tag("integration")
 final class AuditViewsTest {
 
-    private static final List<String> VIEWS = List.of("segments", "partitions", "topics", "epoch_coverage", "history");
+    static final List<String> VIEWS = List.of("segments", "partitions", "topics", "epoch_coverage", "history");
 
     /** Each cluster has a topic of its own name, with one segment. The cluster "unknown" is not registered. */
     private static TestDatabase withSegmentOfEach(String... clusters) {
@@ -47,7 +47,7 @@ final class AuditViewsTest {
     }
 
     /** Returns the first column of the last statement's rows. */
-    private static List<String> asAuditor(TestDatabase database, String... statements) throws SQLException {
+    static List<String> asAuditor(TestDatabase database, String... statements) throws SQLException {
         try (Connection connection = DriverManager.getConnection(database.url(), "auditor", "auditor");
                 Statement statement = connection.createStatement()) {
             for (String each : statements) {
@@ -165,7 +165,7 @@ final class AuditViewsTest {
 
     /** PostgreSQL cannot remove a view's columns, so the earlier script runs only after the views have been dropped. */
     @Test
-    void theViewsGoBackToTheLastReleaseAndForwardAgain() throws IOException, SQLException {
+    void theViewsGoBackToAReleaseWithFewerColumnsAndForwardAgain() throws IOException, SQLException {
         TestDatabase database = withSegmentOfEach("READY");
         String earlier = "set role owner; set search_path = shelfmark; "
                 + Files.readString(Path.of("src/test/resources/0.9.10/R__audit_views.sql"));
