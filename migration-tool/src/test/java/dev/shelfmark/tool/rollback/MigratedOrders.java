@@ -78,17 +78,22 @@ abstract class MigratedOrders extends MigratingCluster {
 
     /** Writes a segment's objects, but no row. */
     SegmentRecord upload(SegmentRecord unsized) {
+        return upload(unsized, 0);
+    }
+
+    SegmentRecord upload(SegmentRecord unsized, int partition) {
         int bytes = 10 * (int) (unsized.endOffset() - unsized.startOffset() + 1);
         SegmentRecord segment = unsized.toBuilder().sizeInBytes(bytes).build();
         try {
-            Files.createDirectories(object(segment, "log").getParent());
-            Files.write(object(segment, "log"), new byte[bytes]);
-            Files.write(object(segment, "indexes"), new byte[300]);
+            Files.createDirectories(object(segment, partition, "log").getParent());
+            Files.write(object(segment, partition, "log"), new byte[bytes]);
+            Files.write(object(segment, partition, "indexes"), new byte[300]);
             Files.write(
-                    object(segment, "rsm-manifest"),
-                    AivenObjects.manifest("orders", rows.key().topicId(), 0, segment, true, bytes));
+                    object(segment, partition, "rsm-manifest"),
+                    AivenObjects.manifest("orders", rows.key().topicId(), partition, segment, true, bytes));
             for (String file : List.of("log", "indexes", "rsm-manifest")) {
-                Files.setLastModifiedTime(object(segment, file), FileTime.fromMillis(segment.eventTimestampMs()));
+                Files.setLastModifiedTime(
+                        object(segment, partition, file), FileTime.fromMillis(segment.eventTimestampMs()));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -97,7 +102,11 @@ abstract class MigratedOrders extends MigratingCluster {
     }
 
     Path object(SegmentRecord segment, String file) {
-        return bucket.resolve(AivenObjects.key("orders", rows.key().topicId(), 0, segment, file));
+        return object(segment, 0, file);
+    }
+
+    Path object(SegmentRecord segment, int partition, String file) {
+        return bucket.resolve(AivenObjects.key("orders", rows.key().topicId(), partition, segment, file));
     }
 
     /** Leaders with small and large segments have taken turns. Returns the segments that hold each record once. */

@@ -6,8 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.cluster.BrokerRecord;
+import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.store.cluster.Quarantine;
+import dev.shelfmark.store.cluster.QuarantineNotice;
+import dev.shelfmark.store.cluster.QuarantinedPartition;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
@@ -174,6 +179,57 @@ class RollbackLeftoversTest extends MigratedOrders {
         clean("--yes", "--trust-bucket").exits(1);
 
         assertThat(exists(copy)).isTrue();
+    }
+
+    @Test
+    void aQuarantineThatARepairHasEndedIsNoObstacle() throws IOException {
+        nameTheBucket();
+        tier(0, 19);
+        for (int failure = 0; failure < 5; failure++) {
+            rows.put(AuditFixture.copy(finished(0, 20, 29), SegmentState.DELETE_SEGMENT_FINISHED, 0));
+        }
+        SegmentRecord copy = tier(0, 9);
+        // Broker 9 has gone for good, so nobody withdraws its notice.
+        Quarantine ended = Quarantine.lostCommits(
+                shell.store().listing().summary(rows.key()).version());
+        QuarantineNotice notice =
+                new QuarantineNotice(List.of(new QuarantinedPartition(rows.key(), "orders", ended)), 0, 0);
+        shell.store().initCatalogueId(Shell.CLUSTER, "catalogue");
+        String id = shell.store().coordination(Shell.CLUSTER).orElseThrow().catalogueId();
+        shell.store()
+                .putBrokerRecord(
+                        Shell.CLUSTER,
+                        new BrokerRecord(9, 1, BrokerStatus.of(id).withQuarantine(notice)));
+        rollback().exits(0);
+
+        planAndApply();
+
+        assertThat(exists(copy)).isFalse();
+    }
+
+    /** No repair can rebuild a row in a bridged cluster, so a refusal of the whole run would never end. */
+    @Test
+    void aSegmentThatTheTopicLacksSparesOnlyItsOwnPartition() throws IOException {
+        nameTheBucket();
+        tier(0, 19);
+        SegmentRecord copy = tier(0, 9);
+        AuditFixture other = AuditFixture.of(shell.store(), "orders", 1);
+        SegmentRecord otherCopy = upload(finished(0, 0, 9), 1);
+        other.put(upload(finished(0, 0, 19), 1), otherCopy);
+        shell.logStart("orders", 1, 0, 0);
+        shell.localStart(rows.key().topicId(), "orders", 1, 20);
+        rollback().exits(0);
+        SegmentRecord unknown = upload(finished(0, 20, 29));
+
+        assertThat(clean().exits(1).warnings()).anyMatch(warning -> warning.contains("left out orders-0"));
+        clean("--yes").exits(1);
+
+        assertThat(List.of(copy, unknown)).allMatch(this::exists);
+        assertThat(object(otherCopy, 1, "log")).doesNotExist();
+        assertThat(shell.runConfigured("check --topic orders --bootstrap-server broker:9092 --output json")
+                        .exits(1)
+                        .values("kind"))
+                .contains("OUTDATED_ROWS");
     }
 
     @Test

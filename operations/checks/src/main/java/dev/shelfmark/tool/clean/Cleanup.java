@@ -17,6 +17,7 @@ import dev.shelfmark.tool.storage.bucket.Bucket;
 import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.cli.Workers;
 import dev.shelfmark.tool.support.console.Formats;
+import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
 import java.util.HashSet;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -50,6 +52,7 @@ final class Cleanup {
     private final Bucket bucket;
 
     private final LongSummaryStatistics objectSizes = new LongSummaryStatistics();
+    private final Set<String> incompletePartitions = new TreeSet<>();
     private long changedSegments;
     private long quarantinedPartitions;
     private long segmentsOutOfScope;
@@ -74,7 +77,7 @@ final class Cleanup {
         file.write(out -> {
             CheckSummary summary = forEachPartition(wanted, Outcome.PLANNED, new CleanPlan(out)::add);
             requireCompleteCheck(summary);
-            complete.set(summary.isComplete() && quarantinedPartitions == 0);
+            complete.set(summary.isComplete() && hasLeftOutNothing());
         });
         session.print("would delete " + total() + " in " + bucket);
         return complete.get() ? ExitCode.OK : ExitCode.REFUSED;
@@ -84,7 +87,11 @@ final class Cleanup {
     ExitCode delete(Predicate<Finding> approved, int parallelRequests) {
         requireTrustedCatalogue(Set.of());
         // Check everything before deleting anything, because any partition may reveal that the catalogue is outdated.
-        requireCompleteCheck(checker.checkPartitions(Cleanup::requireNoSignOfLostRows));
+        requireCompleteCheck(checker.checkPartitions(findings -> {
+            if (!isIncomplete(findings)) {
+                requireNoSignOfLostRows(findings);
+            }
+        }));
         CheckSummary summary;
         try (Workers requests = new Workers(
                 parallelRequests, parallelRequests, session.context().stopped())) {
@@ -100,9 +107,7 @@ final class Cleanup {
                         + " had changed since the plan was made, so make a new plan"
                 : "";
         session.print("deleted " + total() + left);
-        return summary.isComplete() && changedSegments == 0 && quarantinedPartitions == 0
-                ? ExitCode.OK
-                : ExitCode.REFUSED;
+        return summary.isComplete() && changedSegments == 0 && hasLeftOutNothing() ? ExitCode.OK : ExitCode.REFUSED;
     }
 
     private CheckSummary forEachPartition(Predicate<Finding> wanted, Outcome outcome, Handler handler) {
@@ -110,6 +115,11 @@ final class Cleanup {
             CheckSummary summary = checker.checkPartitions(findings -> {
                 if (Finding.hasQuarantine(findings)) {
                     quarantinedPartitions++;
+                    return;
+                }
+                if (isIncomplete(findings)) {
+                    Finding.Place place = findings.get(0).place();
+                    incompletePartitions.add(place.topic() + "-" + place.partition());
                     return;
                 }
                 requireNoSignOfLostRows(findings);
@@ -121,17 +131,36 @@ final class Cleanup {
                 table.add(ofObjects, finding -> handled.contains(finding) ? outcome : Outcome.LEFT);
             });
             table.complete(List.of(summary));
-            if (quarantinedPartitions > 0) {
-                session.progress()
-                        .warning("left out " + Formats.count(quarantinedPartitions, "quarantined partition")
-                                + "; run 'shelfmark repair' first");
-            }
-            if (segmentsOutOfScope > 0) {
-                session.progress()
-                        .note("left out the objects of " + Formats.count(segmentsOutOfScope, "segment")
-                                + " without a retired row. 'shelfmark check' lists them, and says what you can do");
-            }
+            printWhatWasLeftOut();
             return summary;
+        }
+    }
+
+    /**
+     * Whether the metadata topic may lack segments of this partition. That spares only the partition itself, because a
+     * bridged cluster cannot be repaired, and a lost segment can never pass for a retired one.
+     */
+    private boolean isIncomplete(List<Finding> ofPartition) {
+        return scope instanceof CleanScope.Bridged && ofPartition.stream().anyMatch(Cleanup::isSignOfLostRows);
+    }
+
+    private boolean hasLeftOutNothing() {
+        return quarantinedPartitions == 0 && incompletePartitions.isEmpty();
+    }
+
+    private void printWhatWasLeftOut() {
+        Messages messages = session.progress();
+        if (quarantinedPartitions > 0) {
+            messages.warning("left out " + Formats.count(quarantinedPartitions, "quarantined partition")
+                    + "; run 'shelfmark repair' first");
+        }
+        if (!incompletePartitions.isEmpty()) {
+            messages.warning("left out " + Formats.some(incompletePartitions) + ", because Kafka's metadata topic lacks"
+                    + " segments that may still be needed. 'shelfmark check' lists them, and says what you can do");
+        }
+        if (segmentsOutOfScope > 0) {
+            messages.note("left out the objects of " + Formats.count(segmentsOutOfScope, "segment")
+                    + " without a retired row. 'shelfmark check' lists them, and says what you can do");
         }
     }
 
@@ -173,13 +202,17 @@ final class Cleanup {
             return;
         }
         for (Finding finding : findings) {
-            if (finding.needsRecovery() || UNTRUSTED.contains(finding.cause())) {
+            if (isSignOfLostRows(finding)) {
                 throw finding.toRefusal(
                         "The catalogue may be missing the rows of objects that are still needed, so no object"
                                 + " may be deleted. Make sure that the brokers use this catalogue, and run 'shelfmark"
                                 + " check' to see the next step");
             }
         }
+    }
+
+    private static boolean isSignOfLostRows(Finding finding) {
+        return finding.needsRecovery() || UNTRUSTED.contains(finding.cause());
     }
 
     private static void requireCompleteCheck(CheckSummary summary) {

@@ -5,9 +5,7 @@ import dev.shelfmark.audit.status.ClusterStatus;
 import dev.shelfmark.audit.status.QuarantineStatus;
 import dev.shelfmark.audit.status.StateMeaning;
 import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.Selection;
-import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
@@ -131,15 +129,16 @@ final class ObjectDeleter {
 
     /** Whether a cluster has a live row for a segment, or may have lost that row, as a quarantine would suggest. */
     private boolean mayNeed(String cluster, QuarantineStatus quarantineStatus, SegmentName name) {
-        CatalogueListing listing = scope.listing();
         PartitionKey key = new PartitionKey(cluster, name.topicId(), name.partition());
         AtomicBoolean live = new AtomicBoolean();
-        PartitionSummary summary = listing.read(
-                key,
-                new Selection.ById(Set.of(name.segmentId())),
-                row -> live.set(row.state().live()));
+        scope.listing()
+                .read(
+                        key,
+                        new Selection.ById(Set.of(name.segmentId())),
+                        row -> live.set(row.state().live()));
+        // A quarantine ends at a version of the catalogue, which a copy of the metadata topic does not know.
         return live.get()
-                || !quarantineStatus.quarantinesAt(key, summary.version()).isEmpty();
+                || !quarantineStatus.readQuarantines(session.listing(), key).isEmpty();
     }
 
     /**
