@@ -39,6 +39,16 @@ import picocli.CommandLine.Spec;
         footer = {"", "Example:", "  sudo -u kafka shelfmark check-broker /etc/kafka/server.properties"})
 public final class CheckBrokerCommand implements Callable<Integer> {
 
+    /** The variables that Kafka's start script passes to Java, in that order. */
+    private static final List<String> JAVA_OPTIONS = List.of(
+            "KAFKA_HEAP_OPTS",
+            "KAFKA_JVM_PERFORMANCE_OPTS",
+            "KAFKA_GC_LOG_OPTS",
+            "KAFKA_JMX_OPTS",
+            "KAFKA_LOG4J_OPTS",
+            "KAFKA_OPTS",
+            "EXTRA_ARGS");
+
     private static final Pattern TLS_OPTION = Pattern.compile("(?<!\\S)-D(javax\\.net\\.ssl\\.\\w+)=(\\S*)");
 
     @Spec
@@ -72,9 +82,12 @@ public final class CheckBrokerCommand implements Callable<Integer> {
         }
         MessageWriter messages = new MessageWriter(spec.commandLine().getErr());
         BrokerFile file = BrokerFile.read(path).resolvingPlaceholders();
-        adoptTlsOptions(context.environment().getOrDefault("KAFKA_OPTS", ""), messages);
+        for (String variable : JAVA_OPTIONS) {
+            adoptTlsOptions(variable, context.environment().getOrDefault(variable, ""), messages);
+        }
         List<Obstacle> found = new Readiness(file, brokers, context, messages).check();
-        messages.line("not checked: the broker's Java, which must be 17 or newer, and Kafka's other settings");
+        messages.line(
+                "not checked: the broker's Java, which must be 17 or newer, and which values Kafka permits for its settings");
         String verdict = file.brokerId().map(id -> "broker " + id).orElse("the broker")
                 + (found.stream().anyMatch(Obstacle::blocks) ? " is not ready" : " has passed these checks");
         return CheckResult.print(
@@ -85,12 +98,12 @@ public final class CheckBrokerCommand implements Callable<Integer> {
      * Makes our connections use the broker's trust store and keys. Kafka's start script splits the variable at white space
      * and keeps any quotes, and Java takes the last value of a property. The values include passwords.
      */
-    private static void adoptTlsOptions(String kafkaOpts, Messages messages) {
+    private static void adoptTlsOptions(String variable, String value, Messages messages) {
         Map<String, String> options = new TreeMap<>();
-        TLS_OPTION.matcher(kafkaOpts).results().forEach(option -> options.put(option.group(1), option.group(2)));
+        TLS_OPTION.matcher(value).results().forEach(option -> options.put(option.group(1), option.group(2)));
         options.forEach(System::setProperty);
         if (!options.isEmpty()) {
-            messages.line("taken from KAFKA_OPTS: " + String.join(", ", options.keySet()));
+            messages.line("taken from " + variable + ": " + String.join(", ", options.keySet()));
         }
     }
 }

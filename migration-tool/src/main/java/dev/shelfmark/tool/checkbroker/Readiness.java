@@ -57,7 +57,7 @@ final class Readiness {
                     .flatMap(config -> Directories.unwritableState(file, config))
                     .ifPresent(found::add);
             if (found.isEmpty()) {
-                messages.line("checked: the plugin's settings, and the types of Kafka's settings for logs, as the user "
+                messages.line("checked: the plugin's settings, and the types of Kafka's settings, as the user "
                         + context.user());
             }
             settings.config().ifPresent(config -> {

@@ -159,6 +159,13 @@ final class CheckBrokerTest {
             log.retention.ms                         | ''                    | -1
             log.cleaner.min.cleanable.ratio          | 50%                   | 5e-1
             delete.topic.enable                      | yes                   | TRUE
+            node.id                                  | '1  # a comment'      | 1
+            num.network.threads                      | '3  # a comment'      | 3
+            num.replica.fetchers                     | four                  | 4
+            offsets.topic.replication.factor         | 40000                 | 3
+            transaction.state.log.min.isr            | 2.0                   | 2
+            controller.quorum.fetch.timeout.ms       | 2s                    | 2000
+            share.coordinator.threads                | one                   | 1
             quota.window.num                         | eleven                | 11
             connections.max.reauth.ms                | 1h                    | 3600000
             delegation.token.max.lifetime.ms         | 7d                    | 604800000
@@ -168,6 +175,26 @@ final class CheckBrokerTest {
         assertNotReady("Kafka would refuse " + key);
 
         machine.settings.put(key, right);
+        check().exits(0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"process.roles, broker", "compression.type, lz4", "authorizer.class.name, com.example.Authorizer"})
+    void aCommentAfterATextIsRefused(String key, String value) throws IOException {
+        machine.settings.put(key, value + "  # a comment");
+        assertNotReady(key);
+
+        machine.settings.put(key, value);
+        check().exits(0);
+    }
+
+    @Test
+    void aFreeTextMayHaveANumberSign() throws IOException {
+        machine.settings.putAll(Map.of(
+                "broker.rack", "hall #2",
+                "ssl.key.password", "only #for kafka",
+                "ssl.principal.mapping.rules", "RULE:^CN=(.*) #.*$/$1/,DEFAULT"));
+
         check().exits(0);
     }
 

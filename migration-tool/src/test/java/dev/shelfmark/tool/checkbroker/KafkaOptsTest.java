@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** {@code check-broker} logs in to a real PostgreSQL with the trust store that the broker's {@code KAFKA_OPTS} name. */
+/** {@code check-broker} logs in to a real PostgreSQL with the trust store that the broker's variables name, such as {@code KAFKA_OPTS}. */
 @Tag("integration")
 @Isolated("sets system properties")
 final class KafkaOptsTest {
@@ -120,6 +120,9 @@ final class KafkaOptsTest {
                 "javax.net.ssl.trustStore", directory.resolve("right.p12").toString());
         System.setProperty("javax.net.ssl.trustStorePassword", PASSWORD);
         shell.run(check).exits(0);
+
+        shell.environment.put("KAFKA_JMX_OPTS", wrong);
+        assertThat(shell.run(check).exits(1).err()).contains("from KAFKA_JMX_OPTS: javax.net.ssl.trustStore");
 
         shell.environment.put("KAFKA_OPTS", right + wrong);
         Result refused = shell.run(check).exits(1);
