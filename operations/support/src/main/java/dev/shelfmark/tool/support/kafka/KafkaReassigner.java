@@ -2,6 +2,7 @@ package dev.shelfmark.tool.support.kafka;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
+import dev.shelfmark.tool.support.failure.CommandException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,15 +11,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.function.Function;
-import org.apache.kafka.clients.admin.DescribeLogDirsOptions;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.ElectionType;
-import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.DescribeLogDirsRequest;
+import org.apache.kafka.common.requests.DescribeLogDirsResponse;
 
 /** Implements {@link Reassigner} with Kafka's admin client. */
 final class KafkaReassigner implements Reassigner {
@@ -38,22 +41,25 @@ final class KafkaReassigner implements Reassigner {
                 each -> new Reassignment(Set.copyOf(each.addingReplicas()), Set.copyOf(each.removingReplicas())));
     }
 
+    /** The admin client would also fetch the size of every replica in the cluster, and a cure asks once a second. */
     @Override
     public Map<Integer, Boolean> cordons() {
-        List<Integer> running = kafka.runningBrokers().stream().map(Node::id).toList();
+        var withoutPartitions = new DescribeLogDirsRequest.Builder(new DescribeLogDirsRequestData());
+        Map<Integer, Answer<AbstractResponse>> answers = kafka.direct.send(
+                Maps.toMap(kafka.runningBrokers(), broker -> withoutPartitions), kafka.requestTimeout());
         Map<Integer, Boolean> cordons = new HashMap<>();
-        var options = new DescribeLogDirsOptions()
-                .timeoutMs((int) kafka.requestTimeout().toMillis());
-        kafka.admin()
-                .describeLogDirs(running, options)
-                .descriptions()
-                .forEach((broker, answer) -> kafka.getUnless(
-                                RetriableException.class, "describe log directories", answer)
-                        .ifPresent(directories -> cordons.put(
-                                broker,
-                                directories.values().stream()
-                                        .allMatch(each -> each.isCordoned() || each.error() != null))));
+        Answer.onlyKnown(answers)
+                .forEach((broker, response) -> cordons.put(broker, isCordoned((DescribeLogDirsResponse) response)));
         return cordons;
+    }
+
+    private boolean isCordoned(DescribeLogDirsResponse response) {
+        Errors error = Errors.forCode(response.data().errorCode());
+        if (error != Errors.NONE) {
+            throw kafka.translate("describe log directories", error.exception());
+        }
+        return response.data().results().stream()
+                .allMatch(directory -> directory.isCordoned() || directory.errorCode() != Errors.NONE.code());
     }
 
     @Override
@@ -101,10 +107,20 @@ final class KafkaReassigner implements Reassigner {
 
     @Override
     public Map<TopicPartition, String> notes() {
+        // Looking for the group's coordinator would create a missing topic, and wait in vain for a missing leader.
+        OffsetsTopic topic = OffsetsTopic.describe(kafka, OffsetsTopic.NAME);
+        if (!topic.isHidden() && topic.partitions().isEmpty()) {
+            return Map.of();
+        }
+        String action = "fetch the offsets of the group " + GROUP;
+        if (!topic.led().containsAll(topic.partitionOf(GROUP))) {
+            throw CommandException.kafka(
+                    "cannot " + action + ", because " + topic.partitionOf(GROUP).get(0) + " has no leader", null);
+        }
         Map<TopicPartition, String> notes = new HashMap<>();
         kafka.getUnless(
                         GroupIdNotFoundException.class,
-                        "fetch the offsets of the group " + GROUP,
+                        action,
                         kafka.admin().listConsumerGroupOffsets(GROUP).partitionsToOffsetAndMetadata())
                 .ifPresent(offsets -> Maps.filterValues(offsets, Objects::nonNull)
                         .forEach((partition, offset) -> notes.put(partition, offset.metadata())));
