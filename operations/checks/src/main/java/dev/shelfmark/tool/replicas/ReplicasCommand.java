@@ -248,14 +248,11 @@ public final class ReplicasCommand implements Callable<Integer> {
                 err.line("the same steps apply to " + Formats.count((long) same.size() - MOST_NAMED, "more partition"));
             }
             List<String> shown = new ArrayList<>(steps);
+            List<PartitionReplicas> partitions =
+                    same.stream().map(Setback::partition).toList();
             var lines = same.get(0).commands();
-            if (lines != null) {
-                shown.set(
-                        0,
-                        steps.get(0) + "\n"
-                                + lines.apply(
-                                        commands,
-                                        same.stream().map(Setback::partition).toList()));
+            for (int step = 0; step < lines.size(); step++) {
+                shown.set(step, steps.get(step) + "\n" + lines.get(step).apply(commands, partitions));
             }
             err.steps(shown);
         });

@@ -6,24 +6,23 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Why the cure cannot finish a partition.
  *
  * @param steps what the operator can do. Partitions with the same steps are reported together
- * @param commands makes the command lines of the first step, for all those partitions
+ * @param commands make the command lines of the first steps, one for each step, for all those partitions
  */
 record Setback(
         PartitionReplicas partition,
         String cause,
         List<String> steps,
-        @Nullable BiFunction<ToolCommands, List<PartitionReplicas>, String> commands) {
+        List<BiFunction<ToolCommands, List<PartitionReplicas>, String>> commands) {
 
     static final String AGAIN = "Run the cure again.";
 
     Setback(PartitionReplicas partition, String cause, List<String> steps) {
-        this(partition, cause, steps, null);
+        this(partition, cause, steps, List.of());
     }
 
     /** Describes a step that is {@linkplain CureStep#isLeftToOperator left to the operator}. */
@@ -39,7 +38,7 @@ record Setback(
                                 "Do not repeat the reassignment until all of its brokers can read the bucket, and no"
                                         + " replica is late.",
                                 AGAIN),
-                        ToolCommands::cancelReassignments);
+                        List.of(ToolCommands::cancelReassignments));
             case UNCORDONING -> cordoned(partition, "", "Lift");
             case END_OF_REASSIGNMENT ->
                 new Setback(
@@ -107,7 +106,7 @@ record Setback(
                 List.of(
                         start + "reassign the replicas, for example with:",
                         "Run the cure again. Afterwards, add replicas to each partition whose list has become shorter."),
-                ToolCommands::replaceDownBrokers));
+                List.of(ToolCommands::replaceDownBrokers)));
     }
 
     private static Setback cordoned(PartitionReplicas partition, String otherCause, String lift) {
@@ -116,7 +115,7 @@ record Setback(
                 otherCause + brokersAre(partition.brokersThat(partition.cordoned()::contains))
                         + " cordoned, so Kafka refuses the reassignments that the partition needs",
                 List.of(lift + " the cordon until the cure has finished:", AGAIN),
-                ToolCommands::uncordon);
+                List.of(ToolCommands::uncordon));
     }
 
     static String brokers(List<Integer> ids) {
@@ -158,8 +157,14 @@ record Setback(
 
     /** The leader lacks the first records, which a late replica may still have on its disk. */
     static Setback passed(PartitionReplicas partition, long offset, long first) {
-        String giveUp = "Run 'shelfmark check', and repair what it reports. If the records of " + partition.name()
-                + " before offset " + first + " are gone for good, give up their offsets, which cannot be undone:";
+        String save = "Save the records at once, by copying the folder " + partition.name() + " from the disk of "
+                + brokers(partition.late())
+                + " while Kafka keeps running. 'kafka-dump-log.sh --print-data-log --files FILE'"
+                + " then prints the records of a copied .log file. This shows which log directory has the folder:";
+        String giveUp = "Run 'shelfmark check', and repair what it reports. If that does not bring back the records of "
+                + partition.name() + " before offset " + first
+                + ", check your copy, and then give up their offsets. This"
+                + " deletes the records from every disk, and cannot be undone:";
         return new Setback(
                 partition,
                 notServed(
@@ -167,8 +172,10 @@ record Setback(
                                 offset,
                                 "it returns offset " + first + ", and a late replica's disk may have earlier ones")
                         .cause(),
-                List.of(giveUp, AGAIN),
-                (commands, same) -> commands.deleteRecordsBefore(partition.name(), first));
+                List.of(save, giveUp, AGAIN),
+                List.of(
+                        (commands, same) -> commands.describeLogDirectories(partition.name(), partition.late()),
+                        (commands, same) -> commands.deleteRecordsBefore(partition.name(), first)));
     }
 
     /** Describes a new replica that has not become whole, and that the cure has removed again. */

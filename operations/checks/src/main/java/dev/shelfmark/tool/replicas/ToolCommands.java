@@ -87,6 +87,12 @@ final class ToolCommands {
                 .toList();
     }
 
+    String describeLogDirectories(TopicPartition partition, List<Integer> ofBrokers) {
+        return "kafka-log-dirs.sh " + brokers.forKafkasTools() + " --describe --broker-list "
+                + ofBrokers.stream().map(String::valueOf).collect(Collectors.joining(",")) + " --topic-list "
+                + Shell.quote(partition.topic());
+    }
+
     String deleteRecordsBefore(TopicPartition partition, long offset) {
         return "kafka-delete-records.sh " + brokers.forKafkasTools() + " --offset-json-file "
                 + file(List.of(entry(partition, "offset", offset)));

@@ -32,6 +32,9 @@ final class CureOperator {
     /** The last list of replicas that the operator has given to each partition. */
     final Map<TopicPartition, List<Integer>> reassigned = new HashMap<>();
 
+    /** The logs whose folders the operator has copied, as they were then. */
+    final Map<Replica, Log> copies = new HashMap<>();
+
     private final MemoryBrokers brokers;
     private final MemoryReplicas replicas;
     private final MemoryReassigner kafka;
@@ -102,6 +105,8 @@ final class CureOperator {
     private void run(String command) {
         if (command.startsWith("kafka-configs.sh")) {
             all("--entity-name (\\d+)", command).forEach(broker -> kafka.cordoned.remove(Integer.valueOf(broker)));
+        } else if (command.startsWith("kafka-log-dirs.sh")) {
+            copyFolders(command);
         } else if (command.contains("--delete-offsets")) {
             all("--topic orders:(\\d+)", command)
                     .forEach(number -> kafka.notes.remove(new TopicPartition("orders", Integer.parseInt(number))));
@@ -123,6 +128,17 @@ final class CureOperator {
                     command,
                     (partition, entry) -> startAt(partition, entry.get("offset").asLong()));
         }
+    }
+
+    private void copyFolders(String command) {
+        List<String> listed =
+                List.of(all("--broker-list (\\S+)", command).get(0).split(",", -1));
+        replicas.logs.forEach((replica, log) -> {
+            if (listed.contains(String.valueOf(replica.broker()))
+                    && command.endsWith("--topic-list " + replica.partition().topic())) {
+                copies.put(replica, log);
+            }
+        });
     }
 
     private void cancel(TopicPartition partition) {

@@ -196,11 +196,43 @@ final class ReplicasCommandTest {
         shell.brokers.fetches = (partition, offset) -> offset < 104 ? Result.PASSED : Result.SERVED;
         shell.brokers.passesTo = 104;
 
-        new CureOperator(shell.brokers).follow(cure().exits(1).err());
+        CureOperator operator = new CureOperator(shell.brokers);
+        operator.follow(cure().exits(1).err());
 
+        assertThat(operator.copies).containsExactly(Map.entry(new Replica(ORDERS, 2), new Log(0, false, 250)));
         assertThat(replicas.logs.getOrDefault(new Replica(ORDERS, 1), Log.WHOLE).start())
                 .isEqualTo(104);
         cure().exits(0);
+    }
+
+    @Test
+    void checkReportsACureThatHasLeftAPartitionOneReplicaShort() {
+        shell.registered();
+        replicas.makeLate(ORDERS, 2);
+        kafka.stalling.add(2);
+        cure().exits(1);
+        assertThat(replicasOf(ORDERS)).containsExactly(1, 3);
+
+        assertThat(check(" --output json").exits(1).values("kind")).containsExactly("UNFINISHED_CURE");
+        assertThat(check("").exits(1).terminal()).containsIgnoringWhitespaces("'shelfmark replicas --cure'");
+        assertThat(run("--cure").exits(1).err()).contains("add --yes");
+        kafka.stalling.clear();
+        cure().exits(0);
+
+        assertThat(replicasOf(ORDERS)).containsExactly(2, 1, 3);
+        check("").exits(0);
+    }
+
+    @Test
+    void checkSaysSoIfItMayNotLookForAnUnfinishedCure() {
+        shell.registered();
+        kafka.hidesNotes = true;
+
+        assertThat(check("").exits(0).err()).contains("did not look for an unfinished cure");
+    }
+
+    private Shell.Result check(String options) {
+        return shell.runConfigured("check --no-probe --bootstrap-server broker:9092" + options);
     }
 
     @Test

@@ -95,6 +95,7 @@ public enum FindingCause {
     /** Consumers cannot read the earlier records, and unless the plugin holds the leader back, Kafka deletes them. */
     LATE_LEADER(FindingType.LATE_REPLICA, Severity.LOSS, Remedy.BY_HAND),
     LATE_FOLLOWER(FindingType.LATE_REPLICA, Severity.ERROR, Remedy.BY_HAND),
+    UNFINISHED_CURE(FindingType.UNFINISHED_CURE, Severity.WARNING, Remedy.BY_HAND),
     UNREADABLE_TOPIC(FindingType.UNREADABLE_TOPIC, Severity.LOSS, Remedy.BY_HAND),
     DELETED_LOG_START(FindingType.UNREADABLE_TOPIC, Severity.LOSS, Remedy.BY_HAND),
     EXPIRED_TOO_EARLY(FindingType.EXPIRED_TOO_EARLY, Severity.LOSS, Remedy.BY_HAND),

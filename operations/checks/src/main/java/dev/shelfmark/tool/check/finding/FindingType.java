@@ -91,6 +91,11 @@ public enum FindingType {
                     + " read those records, and Kafka deletes them unless the plugin holds the replica back.",
             "Restart no broker, because that can elect the replica. Run 'shelfmark replicas --cure', which shows how it"
                     + " would elect whole leaders and replace the late replicas (docs/guides/late-replicas.md)."),
+    UNFINISHED_CURE(
+            "The cure of a late replica has not finished. The partition may be left with one replica fewer, which Kafka"
+                    + " does not count as under-replicated.",
+            "If the cure is no longer running, stop no other broker, and run 'shelfmark replicas --cure', which shows what"
+                    + " is left to do (docs/guides/late-replicas.md#if-the-cure-stops)."),
     UNREADABLE_TOPIC(
             "A leader fails to read one of a topic's tiered records, so consumers that reach this record get"
                     + " stuck.",

@@ -270,7 +270,7 @@ public final class ConsistencyChecker {
         // The monitor leaves the replicas to its quick rounds.
         return observations.isSingleRun() || options.quick
                 ? ReplicaCheck.around(
-                        sources, topics, observations, found, late -> checkRows(observations, late, found))
+                        sources, topics, observations, found, notes::add, late -> checkRows(observations, late, found))
                 : checkRows(observations, List.of(), found);
     }
 
@@ -333,7 +333,7 @@ public final class ConsistencyChecker {
             Consumer<List<Finding>> later) {
         later.accept(ClusterRules.ofTopicSettings(sources, topics));
         Observations observations = Observations.ofSingleRun();
-        CheckSummary summary = ReplicaCheck.around(sources, topics, observations, later, late -> {
+        CheckSummary summary = ReplicaCheck.around(sources, topics, observations, later, notes::add, late -> {
             OutcomeCheck outcomes = new OutcomeCheck(this, sources, observations, notes::add)
                     .except(stoppedLeaders)
                     .besides(late);

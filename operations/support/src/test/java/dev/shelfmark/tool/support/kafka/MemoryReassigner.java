@@ -2,6 +2,7 @@ package dev.shelfmark.tool.support.kafka;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.MemoryReplicas.Log;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -35,6 +36,9 @@ public final class MemoryReassigner implements Reassigner {
 
     /** The topics whose offsets this login may neither commit nor remove. */
     public final Set<String> unreadable = new HashSet<>();
+
+    /** Whether this login may not describe the group that has the notes. */
+    public boolean hidesNotes;
 
     private final MemoryReplicas replicas;
     private final Map<TopicPartition, Reassignment> running = new HashMap<>();
@@ -277,6 +281,9 @@ public final class MemoryReassigner implements Reassigner {
 
     @Override
     public Map<TopicPartition, String> notes() {
+        if (hidesNotes) {
+            throw CommandException.kafka("not authorized to describe the group " + GROUP, null);
+        }
         return Map.copyOf(notes);
     }
 
