@@ -282,7 +282,7 @@ final class AccidentsTest extends TieredCluster {
         shell.brokers.epochEnds.put(2, 88L);
         assertThat(agreedKinds()).containsExactly("GAP");
         assertThat(shell.run("check --output csv" + BROKERS).out())
-                .contains("offsets 88 to 99", "the leader says that this epoch ends before offset 88");
+                .contains("offsets 88 to 99", "offset 88 in leader epoch 2");
 
         SegmentRecord again = SegmentRecord.builder(UUID.randomUUID(), 88, 120, LeaderEpochs.of(3, 88))
                 .build();

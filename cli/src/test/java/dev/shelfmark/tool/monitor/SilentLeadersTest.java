@@ -312,11 +312,10 @@ final class SilentLeadersTest extends WatchedTopic {
         assertThat(findings()).isEmpty();
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"START", "END"})
-    void repairRefuses(OffsetKind missing) {
+    @Test
+    void repairRefuses() {
         partition.tier(1);
-        withhold(missing);
+        withhold(OffsetKind.START);
 
         Shell.Result repair = withoutPausing(() -> repair(" --yes --trust-bucket" + LOSE));
 
@@ -324,22 +323,22 @@ final class SilentLeadersTest extends WatchedTopic {
         assertThat(rows()).allMatch(SegmentRecord::finished).hasSize(1);
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"START", "END"})
-    void cleanRefusesEvenWithAPlan(OffsetKind missing) {
+    @Test
+    void cleanRefusesEvenWithAPlan() {
         AuditFixture payments = AuditFixture.of(shell.store(), "payments", 0);
         silent.segments.forEach(segment -> upload(payments, segment));
         shell.now = shell.now.plus(Duration.ofDays(2));
         heartbeat(3, 1, shell.now);
         assertThat(clean("").out()).contains("UNDELETED_SEGMENT");
-        withhold(missing);
+        withhold(OffsetKind.START);
 
         assertThat(clean(" --yes").exits(4).err()).contains("cannot list the offsets of");
         assertThat(object(payments, silent.segments.get(0), "log")).exists();
     }
 
+    /** The end of the log comes with its epochs, which a leader tells even while it withholds its high watermark. */
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"START", "LOCAL_START", "LATEST_TIERED"})
     void stateSetDoesNotResumeTieredStorage(OffsetKind missing) {
         shell.registered(ClusterState.RECOVERING);
         withhold(missing);

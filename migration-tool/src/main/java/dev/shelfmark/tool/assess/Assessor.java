@@ -16,12 +16,11 @@ import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.failure.CommandException;
-import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
-import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import dev.shelfmark.tool.support.listing.CatalogueReader;
+import dev.shelfmark.tool.support.log.LeaderLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -83,7 +82,7 @@ final class Assessor {
         trial.unreadableRecords().ifPresent(obstacles::add);
 
         Map<PartitionKey, Long> starts = Maps.transformValues(
-                Answer.onlyKnown(checker.topics().logs(checker.topics().listed().keySet())), LogRange::start);
+                checker.topics().logs(checker.topics().listed().keySet()), LeaderLog::start);
         List<LiveTotals> partitions = new ArrayList<>();
         // Read the store directly, without catching up, so that the totals agree with the counts of events.
         copy.store()

@@ -30,7 +30,7 @@ import dev.shelfmark.tool.support.kafka.MetadataRecord;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import dev.shelfmark.tool.support.kafka.MetadataTopic.Offsets;
 import dev.shelfmark.tool.support.kafka.TolerantLeaders;
-import dev.shelfmark.tool.support.log.Coverage;
+import dev.shelfmark.tool.support.log.Gap;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -305,7 +305,7 @@ public final class TrialImport implements AutoCloseable {
     public List<Obstacle> missingOffsets() {
         Set<TopicIdPartition> leaderless = run.kafka.leaderlessTieredPartitions();
         TolerantLeaders leaders = new TolerantLeaders(run.kafka);
-        List<Coverage.Gap> gaps = MissingOffsets.find(run, this::catchUp, leaders);
+        List<Gap> gaps = MissingOffsets.find(run, this::catchUp, leaders);
         // A migration also needs the ends of the logs that have no gap. A deleted topic gives no answers either.
         Set<TopicPartition> existing = Sets.difference(run.kafka.tieredPartitions(), leaderless).stream()
                 .map(TopicIdPartition::topicPartition)
@@ -324,8 +324,8 @@ public final class TrialImport implements AutoCloseable {
         return obstacles;
     }
 
-    private static Obstacle obstacleOf(List<Coverage.Gap> gaps) {
-        String ifOnDisk = gaps.stream().anyMatch(gap -> gap.position() == Coverage.Position.LOCAL)
+    private static Obstacle obstacleOf(List<Gap> gaps) {
+        String ifOnDisk = gaps.stream().anyMatch(gap -> gap.position() == Gap.Position.ON_DISK)
                 ? "Some of these records are still on the brokers' disks, until local retention or a restart deletes them. "
                 : "";
         return Obstacle.error(

@@ -12,7 +12,8 @@ import dev.shelfmark.tool.support.groups.GroupGuard;
 import dev.shelfmark.tool.support.groups.LostRange;
 import dev.shelfmark.tool.support.groups.SkipOption;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
-import dev.shelfmark.tool.support.log.Coverage;
+import dev.shelfmark.tool.support.log.CatalogueGaps;
+import dev.shelfmark.tool.support.log.Gap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,7 +43,7 @@ final class GapGuard {
         Map<TopicIdPartition, TieredOffsets> tiered = run.kafka.tieredOffsets(each -> !leaderless.contains(each));
         // Catch up after asking, or a new upload would look like a gap.
         topic.catchUp();
-        requirePassed(Coverage.gaps(run.kafka, run.clusterId, topic.store(), tiered));
+        requirePassed(CatalogueGaps.find(run.kafka, run.clusterId, topic.store(), tiered));
     }
 
     /** Returns the refusal of {@link #requirePassed()}, for a dry run. */
@@ -59,15 +60,15 @@ final class GapGuard {
         }
     }
 
-    void requirePassed(List<Coverage.Gap> gaps) {
+    void requirePassed(List<Gap> gaps) {
         if (gaps.isEmpty()) {
             return;
         }
         boolean passesNow = run.state.record().state().sourceOfTruth() == SourceOfTruth.CATALOGUE
                 && Statuses.allPassGaps(run.readStatus(), run.kafka);
-        run.progress.line("Kafka's own manager takes no consumer past the gap in " + Coverage.describe(gaps));
+        run.progress.line("Kafka's own manager takes no consumer past the gap in " + Gap.describe(gaps));
         new GroupGuard(run.kafka.groups(), option, run.progress)
-                .check(Coverage.lostRanges(gaps, run.kafka).stream()
+                .check(CatalogueGaps.lostRanges(gaps, run.kafka).stream()
                         .map(range -> toBePassed(range, passesNow))
                         .toList());
     }

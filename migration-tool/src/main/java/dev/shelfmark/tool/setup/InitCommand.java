@@ -26,7 +26,8 @@ import dev.shelfmark.tool.support.groups.SkipOption;
 import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
-import dev.shelfmark.tool.support.log.Coverage;
+import dev.shelfmark.tool.support.log.CatalogueGaps;
+import dev.shelfmark.tool.support.log.Gap;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -319,10 +320,10 @@ public final class InitCommand extends ToolCommand {
 
     private NewCluster checkWithBrokers(Brokers kafka, boolean brokersHaveThePlugin) {
         MetadataTopic topic = kafka.metadataTopic().orElse(null);
-        List<Coverage.Gap> tiered = Coverage.allTiered(kafka);
+        List<Gap> tiered = CatalogueGaps.allTiered(kafka);
         String name = "topic " + MetadataTopic.NAME;
         String howChecked = "checked: there is no " + name;
-        String objection = tiered.isEmpty() ? null : "its brokers have tiered records: " + Coverage.describe(tiered);
+        String objection = tiered.isEmpty() ? null : "its brokers have tiered records: " + Gap.describe(tiered);
         if (topic != null) {
             String holds = name + " holds " + Formats.count(topic.records(), "record") + " in "
                     + Formats.count(topic.partitions().size(), "partition");
@@ -335,7 +336,7 @@ public final class InitCommand extends ToolCommand {
             }
         }
         GroupGuard groups = new GroupGuard(kafka.groups(), skipping, progress());
-        UnreadRecords unread = new UnreadRecords(groups, Coverage.lostRanges(tiered, kafka), brokersHaveThePlugin);
+        UnreadRecords unread = new UnreadRecords(groups, CatalogueGaps.lostRanges(tiered, kafka), brokersHaveThePlugin);
         return new NewCluster(kafka.clusterId(), howChecked, objection, Optional.of(unread));
     }
 }

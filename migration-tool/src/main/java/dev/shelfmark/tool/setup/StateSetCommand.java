@@ -15,8 +15,8 @@ import dev.shelfmark.tool.support.groups.GroupGuard;
 import dev.shelfmark.tool.support.groups.LostRange;
 import dev.shelfmark.tool.support.groups.SkipOption;
 import dev.shelfmark.tool.support.kafka.Brokers;
-import dev.shelfmark.tool.support.log.Coverage;
-import dev.shelfmark.tool.support.log.ExpiredOffsets;
+import dev.shelfmark.tool.support.log.CatalogueGaps;
+import dev.shelfmark.tool.support.log.Gap;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -197,21 +197,21 @@ public final class StateSetCommand extends ToolCommand {
             }
             new ClusterIdentity(target().store(), cluster)
                     .requireSameCluster(context().now());
-            List<Coverage.Gap> gaps = ExpiredOffsets.leaveOut(
-                    Coverage.gaps(cluster, target().store(), all -> true),
+            List<Gap> gaps = CatalogueGaps.withoutExpired(
+                    CatalogueGaps.find(cluster, target().store(), all -> true),
                     cluster,
                     target().listing(),
                     context().now());
             if (!gaps.isEmpty() && !clusterId.equals(acceptDataLoss)) {
                 throw CommandException.refused(
                         "the catalogue has no segment for records that brokers consider to be tiered: "
-                                + Coverage.describe(gaps)
+                                + Gap.describe(gaps)
                                 + ". These records would be lost. Rebuild their rows with 'shelfmark repair'"
                                 + " (docs/guides/recovery.md). If you cannot, accept the loss with --accept-data-loss "
                                 + clusterId + ". Nothing was changed");
             }
             new GroupGuard(cluster.groups(), skipping, progress())
-                    .clear(Coverage.lostRanges(gaps, cluster).stream()
+                    .clear(CatalogueGaps.lostRanges(gaps, cluster).stream()
                             .map(LostRange::whilePaused)
                             .toList());
         }

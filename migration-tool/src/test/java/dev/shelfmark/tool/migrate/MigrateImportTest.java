@@ -3,10 +3,13 @@ package dev.shelfmark.tool.migrate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.admin.LoadClaim;
 import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.memory.InMemoryAdministration;
+import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
 import dev.shelfmark.tool.Tampering;
@@ -89,6 +92,25 @@ class MigrateImportTest extends MigratingCluster {
         migrate("--accept-missing-offsets", "103").exits(1);
         assertUntouched();
         assertThat(migrate("--accept-missing-offsets", "104").exits(0).err()).contains("104 tiered offsets");
+    }
+
+    /** The log has 100 to 199 in epoch 3, and their segment is unknown. Epoch 4 had other records at those offsets. */
+    @Test
+    void aSegmentOfAnEpochThatTheLogNeverHadDoesNotHideMissingOffsets() {
+        TopicIdPartition orders = new TopicIdPartition(Uuid.randomUuid(), 0, "orders");
+        for (SegmentRecord segment : List.of(
+                AuditFixture.finished(2, 0, 99),
+                AuditFixture.finished(4, 100, 199),
+                AuditFixture.finished(5, 200, 299))) {
+            shell.brokers.report(
+                    orders, segment, SegmentState.COPY_SEGMENT_STARTED, SegmentState.COPY_SEGMENT_FINISHED);
+        }
+        shell.logStart("orders", 0, 0, 2);
+        shell.brokers.epochEnds.putAll(Map.of(2, 100L, 3, 200L, 5, 300L));
+        shell.brokers.localStarts.put(orders, 300L);
+
+        assertThat(migrate().exits(1).err()).contains("100 tiered offsets: orders-0 (offsets 100 to 199)");
+        assertUntouched();
     }
 
     @Test

@@ -312,7 +312,10 @@ final class UntidyHistoryTest extends TieredCluster {
         leaderHas(7, 200, 199, configure());
         shell.brokers.unanswered.put(partition.topicPartition(), missing);
 
-        assertThat(migrate(" --yes").exits(4).err()).contains("cannot list the offsets of");
+        // The end of the log comes with its epochs, which a leader tells even while it withholds its high watermark.
+        boolean isKnown = missing == OffsetKind.END;
+        assertThat(migrate(" --yes").exits(isKnown ? 1 : 4).err())
+                .contains(isKnown ? "orders-7 (offsets 0 to 99)" : "cannot list the offsets of");
         assertThat(state()).isEqualTo(ClusterState.IMPORTING);
     }
 

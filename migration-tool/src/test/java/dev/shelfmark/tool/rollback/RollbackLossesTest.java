@@ -507,6 +507,22 @@ class RollbackLossesTest extends MigratedOrders {
         assertThat(rollback().exits(1).err()).contains("orders-0 (offsets 10 to 19)");
     }
 
+    /** The log has 10 to 19 in epoch 1, and their segment is lost. Epoch 2 had other records at those offsets. */
+    @Test
+    void aSegmentOfAnEpochThatTheLogNeverHadDoesNotHideAGap() {
+        tier(0, 9);
+        tier(10, 19, Map.of(2, 10L));
+        tier(20, 29, Map.of(3, 20L));
+        shell.brokers.epochEnds.putAll(Map.of(0, 10L, 1, 20L, 3, 30L));
+        brokers.time = Shell.NOW;
+        brokers.beat();
+        shell.localStart(rows.key().topicId(), "orders", 0, 30);
+        shell.brokers.groups.commit("billing", orders.topicPartition(), 5);
+
+        assertThat(assertStopped(rollback())).contains("orders-0 (offsets 10 to 19)");
+        assertThat(assertStopped(rollback(GAP))).contains("Let billing read");
+    }
+
     /** The new leader has not told its last tiered offset, so the partition summary's 19 stands in for that. */
     @Test
     void recordsThatANewLeaderHasYetToUploadAreNoGap() {

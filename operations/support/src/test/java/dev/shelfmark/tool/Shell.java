@@ -184,7 +184,7 @@ public final class Shell {
 
     /** Sets where the log of a partition of the cluster that the brokers form ends; it begins at offset 0. */
     public void logEnd(String topic, int partition, long offset) {
-        brokers.logRanges.put(new TopicPartition(topic, partition), new LogRange(0, 0, offset));
+        brokers.logRanges.put(new TopicPartition(topic, partition), new LogRange(0, brokers.firstEpoch, offset));
     }
 
     /** Sets where the local log of a partition begins. What lies before is in the remote storage only. */

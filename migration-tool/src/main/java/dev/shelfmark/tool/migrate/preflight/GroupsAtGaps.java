@@ -4,7 +4,8 @@ import dev.shelfmark.tool.migrate.run.Migration;
 import dev.shelfmark.tool.support.groups.GroupGuard;
 import dev.shelfmark.tool.support.groups.LostRange;
 import dev.shelfmark.tool.support.groups.SkipOption;
-import dev.shelfmark.tool.support.log.Coverage;
+import dev.shelfmark.tool.support.log.CatalogueGaps;
+import dev.shelfmark.tool.support.log.Gap;
 import java.util.List;
 
 /**
@@ -22,13 +23,13 @@ public final class GroupsAtGaps {
      * @param restartsFollow whether to move the stopped groups, instead of only listing them
      */
     public static void protect(Migration run, SkipOption option, boolean restartsFollow) {
-        List<Coverage.Gap> unpassed =
-                run.acceptedLoss.gaps().stream().filter(gap -> !gap.isPassed()).toList();
+        List<Gap> unpassed =
+                run.acceptedLoss.gaps().stream().filter(gap -> !gap.isInner()).toList();
         if (unpassed.size() < run.acceptedLoss.gaps().size()) {
             run.progress.warning("consumers get past a gap between two segments only after the cutover. Until then, a"
                     + " consumer that reaches such a gap may skip to the end of the log");
         }
-        List<LostRange> ranges = Coverage.lostRanges(unpassed, run.kafka);
+        List<LostRange> ranges = CatalogueGaps.lostRanges(unpassed, run.kafka);
         GroupGuard guard = new GroupGuard(run.kafka.groups(), option, run.progress);
         if (restartsFollow) {
             guard.clear(ranges);

@@ -1,10 +1,7 @@
 package dev.shelfmark.tool.migrate.preflight;
 
-import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.StoreException;
 import dev.shelfmark.tool.check.BucketComparison;
-import dev.shelfmark.tool.migrate.comparison.PartitionSets;
 import dev.shelfmark.tool.migrate.preflight.MissingRecords.Part;
 import dev.shelfmark.tool.migrate.preflight.MissingRecords.Place;
 import dev.shelfmark.tool.migrate.run.Migration;
@@ -15,23 +12,19 @@ import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.Assignment;
 import dev.shelfmark.tool.support.kafka.Leaders;
-import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
-import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
-import dev.shelfmark.tool.support.log.Coverage;
-import dev.shelfmark.tool.support.log.LeaderLog;
+import dev.shelfmark.tool.support.log.CatalogueGaps;
+import dev.shelfmark.tool.support.log.Gap;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +42,7 @@ public final class MissingOffsets {
      * @param catchUp imports what brokers have tiered in the meantime. Offsets count as missing only if they are
      *     missing both before and after it runs
      */
-    public static List<Coverage.Gap> find(Migration run, Runnable catchUp, Leaders leaders) {
+    public static List<Gap> find(Migration run, Runnable catchUp, Leaders leaders) {
         Map<TopicIdPartition, Long> lastMissing = new HashMap<>();
         gaps(run, leaders).forEach(gap -> lastMissing.merge(gap.partition(), gap.last(), Math::max));
         if (lastMissing.isEmpty()) {
@@ -61,39 +54,14 @@ public final class MissingOffsets {
                 .toList();
     }
 
-    /**
-     * A leader that does not copy knows no tiered offset. When it begins to copy, it takes the partition's highest
-     * offset for tiered, so that offset counts too.
-     */
-    private static List<Coverage.Gap> gaps(Migration run, Leaders leaders) {
-        Map<TopicIdPartition, TieredOffsets> tiered = Answer.onlyKnown(leaders.tiered(run.kafka.tieredPartitions()));
-        Map<PartitionKey, TopicIdPartition> unknown = new HashMap<>();
-        tiered.forEach((partition, offsets) -> {
-            if (offsets.latestTiered() < 0) {
-                unknown.put(run.key(partition), partition);
-            }
-        });
-        Map<PartitionKey, PartitionSummary> summaries =
-                new PartitionSets(run.store, run.cancellation::check).summaries(List.copyOf(unknown.keySet()));
-        summaries.values().removeIf(summary -> summary.highestOffsets().isEmpty());
-        unknown.keySet().retainAll(summaries.keySet());
-        Set<TopicPartition> names =
-                unknown.values().stream().map(TopicIdPartition::topicPartition).collect(Collectors.toSet());
-        Map<TopicPartition, LogRange> logs = Answer.onlyKnown(leaders.ranges(names));
-        var epochEnds = LeaderLog.endsOf(leaders, names);
-        unknown.forEach((key, partition) -> tiered.computeIfPresent(partition, (same, offsets) -> {
-            LogRange log = logs.get(partition.topicPartition());
-            PartitionSummary summary = Objects.requireNonNull(summaries.get(key));
-            return log == null
-                    ? offsets
-                    : Coverage.expectedBy(offsets, summary, log, epochEnds.apply(partition.topicPartition()));
-        }));
-        return Coverage.gaps(leaders, run.clusterId, run.store, tiered);
+    private static List<Gap> gaps(Migration run, Leaders leaders) {
+        return CatalogueGaps.find(
+                leaders, run.clusterId, run.store, Answer.onlyKnown(leaders.tiered(run.kafka.tieredPartitions())));
     }
 
     /** Describes missing offsets in a few words. */
-    public static String describe(List<Coverage.Gap> gaps) {
-        return "no segment is known for " + Coverage.count(gaps) + " tiered offsets: " + Coverage.describe(gaps);
+    public static String describe(List<Gap> gaps) {
+        return "no segment is known for " + Gap.count(gaps) + " tiered offsets: " + Gap.describe(gaps);
     }
 
     /** Returns the obstacle that missing offsets are to a migration; see {@link #obstacle}. */
@@ -122,7 +90,7 @@ public final class MissingOffsets {
      */
     public static void requireNoneAfterCutover(Migration run) {
         run.cancellation.endIn(run.options.deadline());
-        List<Coverage.Gap> gaps = List.of();
+        List<Gap> gaps = List.of();
         try {
             gaps = find(run, () -> {}, run.kafka).stream()
                     .filter(gap -> !run.acceptedLoss.covers(gap))
@@ -143,7 +111,7 @@ public final class MissingOffsets {
      */
     private static Optional<Obstacle> obstacle(
             Migration run,
-            List<Coverage.Gap> gaps,
+            List<Gap> gaps,
             Supplier<@Nullable BucketComparison> bucket,
             Function<MissingRecords, String> advice) {
         run.acceptedLoss.found(gaps);
@@ -165,7 +133,7 @@ public final class MissingOffsets {
                 describe(gaps),
                 advice.apply(missing)
                         + ". To accept the loss of all records that are listed above, add --accept-missing-offsets "
-                        + Coverage.count(gaps)));
+                        + Gap.count(gaps)));
     }
 
     /** Chooses the next step. Records on disk come first, because local retention does not wait. */

@@ -20,7 +20,7 @@ import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.Unknown;
-import dev.shelfmark.tool.support.log.Coverage;
+import dev.shelfmark.tool.support.log.Gap;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -70,7 +70,7 @@ final class MissingRecords {
     }
 
     private final Migration run;
-    private final List<Coverage.Gap> gaps;
+    private final List<Gap> gaps;
     private final Map<TopicIdPartition, Answer<PartitionLog>> logs;
 
     /** The offsets of the segments that a repair would restore from the bucket. */
@@ -87,7 +87,7 @@ final class MissingRecords {
      * @param gaps by ascending offset within each partition
      * @param bucket opens the bucket, or returns null if there is none to search
      */
-    MissingRecords(Migration run, List<Coverage.Gap> gaps, Supplier<@Nullable BucketComparison> bucket) {
+    MissingRecords(Migration run, List<Gap> gaps, Supplier<@Nullable BucketComparison> bucket) {
         this.run = run;
         this.gaps = gaps;
         this.logs =
@@ -146,7 +146,7 @@ final class MissingRecords {
     List<Part> parts() {
         List<Part> parts = new ArrayList<>();
         Map<TopicIdPartition, Long> firstCovered = new HashMap<>();
-        for (Coverage.Gap gap : gaps) {
+        for (Gap gap : gaps) {
             long logStart = logs.getOrDefault(gap.partition(), Unknown.DELETED.answer())
                     .map(PartitionLog::start)
                     .orElse(gap.start());
@@ -162,9 +162,9 @@ final class MissingRecords {
         return parts;
     }
 
-    private List<Part> split(Coverage.Gap gap, boolean beginsLog) {
+    private List<Part> split(Gap gap, boolean beginsLog) {
         PartitionKey key = run.key(gap.partition());
-        Range<Long> offsets = Range.closedOpen(gap.start(), gap.end());
+        Range<Long> offsets = gap.offsets();
         RangeSet<Long> inBucket = offsetsIn(rebuildable, key);
         Map<Range<Long>, Place> places = new HashMap<>();
         inBucket.subRangeSet(offsets).asRanges().forEach(range -> places.put(range, Place.BUCKET));
@@ -172,7 +172,7 @@ final class MissingRecords {
             boolean isDoubtful =
                     whyBucketIsUnknown != null || offsetsIn(doubtful, key).intersects(range);
             Place ifRemote = isDoubtful ? Place.PERHAPS_BUCKET : Place.NOWHERE;
-            places.put(range, gap.position() == Coverage.Position.LOCAL ? Place.DISK : ifRemote);
+            places.put(range, gap.position() == Gap.Position.ON_DISK ? Place.DISK : ifRemote);
         }
         List<Part> parts = new ArrayList<>();
         places.forEach((range, place) -> parts.add(

@@ -1,9 +1,8 @@
 package dev.shelfmark.tool.migrate.run;
 
-import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
-import dev.shelfmark.tool.support.log.Coverage;
+import dev.shelfmark.tool.support.log.Gap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +16,7 @@ import org.apache.kafka.common.TopicIdPartition;
 public final class AcceptedOffsets {
     private final long limit;
     private final Map<TopicIdPartition, RangeSet<Long>> accepted = new HashMap<>();
-    private List<Coverage.Gap> gaps = List.of();
+    private List<Gap> gaps = List.of();
     private boolean hasLooked;
 
     AcceptedOffsets(long limit) {
@@ -25,26 +24,22 @@ public final class AcceptedOffsets {
     }
 
     /** Records the result of a search for missing offsets, which may have found none. */
-    public void found(List<Coverage.Gap> gaps) {
-        if (!hasLooked && Coverage.count(gaps) <= limit) {
+    public void found(List<Gap> gaps) {
+        if (!hasLooked && Gap.count(gaps) <= limit) {
             this.gaps = gaps;
             gaps.forEach(gap -> accepted.computeIfAbsent(gap.partition(), unused -> TreeRangeSet.create())
-                    .add(offsets(gap)));
+                    .add(gap.offsets()));
         }
         hasLooked = true;
     }
 
     /** Returns the accepted offsets, as the first search found them. */
-    public List<Coverage.Gap> gaps() {
+    public List<Gap> gaps() {
         return gaps;
     }
 
-    public boolean covers(Coverage.Gap gap) {
+    public boolean covers(Gap gap) {
         RangeSet<Long> offsets = accepted.get(gap.partition());
-        return offsets != null && offsets.encloses(offsets(gap));
-    }
-
-    private static Range<Long> offsets(Coverage.Gap gap) {
-        return Range.closedOpen(gap.start(), gap.end());
+        return offsets != null && offsets.encloses(gap.offsets());
     }
 }

@@ -23,7 +23,7 @@ import dev.shelfmark.tool.migrate.importer.EventDecoder;
 import dev.shelfmark.tool.rollback.Rollbacks;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
-import dev.shelfmark.tool.support.log.Coverage;
+import dev.shelfmark.tool.support.log.CatalogueGaps;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -281,7 +281,7 @@ public final class ComparisonTest {
                     topic.localStarts.put(new TopicIdPartition(TOPIC, number, "orders"), 20L);
                 }
                 requests.set(0);
-                assertThat(Coverage.gaps(topic, store, all -> true)).isEmpty();
+                assertThat(CatalogueGaps.find(topic, store, all -> true)).isEmpty();
                 assertThat(requests)
                         .as("the search for missing offsets reads sets too")
                         .hasValueLessThan(100);

@@ -120,8 +120,7 @@ final class TopicDump {
                             differences.accept("left out " + name + ", because " + unknown.why() + WITHOUT_BROKERS));
             current.known().ifPresent(log -> {
                 print(partition, new ReconstructedLog(rows, log), reader -> ends.of(name, log.start(), reader));
-                int firstEpoch =
-                        log.epochsFrom() == log.start() ? log.epochEnds().firstKey() : -1;
+                int firstEpoch = log.firstEpoch().orElse(-1);
                 noteEarlier(
                         partition,
                         TopicRows.logs(listing, partition.key(), rows)

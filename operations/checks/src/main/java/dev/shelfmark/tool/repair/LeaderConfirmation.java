@@ -5,7 +5,7 @@ import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.FetchProbe;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
-import dev.shelfmark.tool.support.log.Coverage;
+import dev.shelfmark.tool.support.log.Gap;
 import java.util.List;
 import java.util.stream.LongStream;
 
@@ -24,7 +24,7 @@ record LeaderConfirmation(Brokers brokers, boolean trustsBucket) {
      * @param mustAnswer false while the partition's tiered storage is paused, so that the leader fails every remote read
      * @throws CommandException if the leader must answer, but confirms nothing
      */
-    boolean isLost(Coverage.Gap gap, boolean mustAnswer) {
+    boolean isLost(Gap gap, boolean mustAnswer) {
         List<FetchProbe> answers = askForEnds(gap);
         boolean needsProof = mustAnswer && !trustsBucket;
         if (needsProof
@@ -48,17 +48,17 @@ record LeaderConfirmation(Brokers brokers, boolean trustsBucket) {
         return true;
     }
 
-    private List<FetchProbe> askForEnds(Coverage.Gap gap) {
+    private List<FetchProbe> askForEnds(Gap gap) {
         return List.of(brokers.fetch(gap.partition(), gap.start()), brokers.fetch(gap.partition(), gap.last()));
     }
 
     /** A leader that passes the gap returns records too, but only those after it. */
-    private static boolean servesAny(Coverage.Gap gap, List<FetchProbe> answers) {
+    private static boolean servesAny(Gap gap, List<FetchProbe> answers) {
         return answers.stream().anyMatch(answer -> answer.firstOffset() < gap.end());
     }
 
     /** Whether the leader can read from its bucket at all. Records from its disk would not show that. */
-    private boolean readsNeighbour(Coverage.Gap gap) {
+    private boolean readsNeighbour(Gap gap) {
         TieredOffsets tiered = brokers.tieredOffsets(gap.partition()::equals).get(gap.partition());
         return tiered != null
                 && LongStream.of(gap.end(), gap.start() - 1)
@@ -67,7 +67,7 @@ record LeaderConfirmation(Brokers brokers, boolean trustsBucket) {
                                 offset -> brokers.fetch(gap.partition(), offset).firstOffset() < tiered.localStart());
     }
 
-    private static CommandException unconfirmed(Coverage.Gap gap, String why) {
+    private static CommandException unconfirmed(Gap gap, String why) {
         return CommandException.refused("the leader has not confirmed the loss of " + gap
                         + ", so nothing was changed. The reason is that " + why)
                 .withSteps(List.of(
@@ -76,7 +76,7 @@ record LeaderConfirmation(Brokers brokers, boolean trustsBucket) {
     }
 
     /** Returns the error for a segment that seems to be lost, but that the leader serves. */
-    static CommandException stillServed(Coverage.Gap gap) {
+    static CommandException stillServed(Gap gap) {
         return CommandException.refused("the leader still serves " + gap
                         + ", although this bucket lacks their objects, so nothing was changed")
                 .withSteps(List.of(

@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.repair;
 
-import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
 import dev.shelfmark.kafka.KafkaMapping;
@@ -10,7 +9,6 @@ import dev.shelfmark.tool.check.finding.CheckSummary.Unexamined;
 import dev.shelfmark.tool.check.finding.CheckedPartition;
 import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
-import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.check.rules.GapRules;
 import dev.shelfmark.tool.check.run.BucketIndex;
 import dev.shelfmark.tool.check.run.CheckScope;
@@ -22,8 +20,9 @@ import dev.shelfmark.tool.support.groups.GroupGuard;
 import dev.shelfmark.tool.support.groups.LostRange;
 import dev.shelfmark.tool.support.groups.SkipOption;
 import dev.shelfmark.tool.support.kafka.Brokers;
-import dev.shelfmark.tool.support.log.Coverage;
-import dev.shelfmark.tool.support.log.Coverage.Position;
+import dev.shelfmark.tool.support.log.CatalogueGaps;
+import dev.shelfmark.tool.support.log.Gap;
+import dev.shelfmark.tool.support.log.Gap.Position;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -33,7 +32,6 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,12 +52,12 @@ final class LostOffsets {
     private final @Nullable GroupGuard guard;
 
     /** The gaps in partitions that stay in use, and in those that are paused or that the repair will lock. */
-    private final List<Coverage.Gap> inUse = new ArrayList<>();
+    private final List<Gap> inUse = new ArrayList<>();
 
-    private final List<Coverage.Gap> paused = new ArrayList<>();
+    private final List<Gap> paused = new ArrayList<>();
 
     /** The gaps that are safe for every group, unless the operator has accepted it. */
-    private final List<Coverage.Gap> cleared = new ArrayList<>();
+    private final List<Gap> cleared = new ArrayList<>();
 
     private final List<GroupGuard.Recheck> rechecks = new ArrayList<>();
     private final Set<Object> examinedRows = new HashSet<>();
@@ -86,7 +84,7 @@ final class LostOffsets {
 
     /** Says what would be given up, and fails if a group would skip intact records. */
     void preview() {
-        List<Coverage.Gap> all = Stream.concat(inUse.stream(), paused.stream()).toList();
+        List<Gap> all = Stream.concat(inUse.stream(), paused.stream()).toList();
         if (guard == null || all.isEmpty()) {
             return;
         }
@@ -113,7 +111,7 @@ final class LostOffsets {
         }
     }
 
-    private void clear(GroupGuard groups, List<Coverage.Gap> gaps) {
+    private void clear(GroupGuard groups, List<Gap> gaps) {
         rechecks.add(groups.clear(unpassed(gaps)));
         cleared.addAll(gaps);
     }
@@ -125,13 +123,13 @@ final class LostOffsets {
     }
 
     /** Returns the ranges of the gaps that some running broker would not take consumers past. */
-    private List<LostRange> unpassed(List<Coverage.Gap> gaps) {
-        boolean allPass = gaps.stream().anyMatch(Coverage.Gap::isPassed) && allBrokersPass();
-        Map<Boolean, List<Coverage.Gap>> byPause = gaps.stream()
-                .filter(gap -> !(allPass && gap.isPassed()))
+    private List<LostRange> unpassed(List<Gap> gaps) {
+        boolean allPass = gaps.stream().anyMatch(Gap::isInner) && allBrokersPass();
+        Map<Boolean, List<Gap>> byPause = gaps.stream()
+                .filter(gap -> !(allPass && gap.isInner()))
                 .collect(Collectors.partitioningBy(this::isPaused));
         List<LostRange> ranges = new ArrayList<>();
-        byPause.forEach((isPaused, some) -> Coverage.lostRanges(some, brokers())
+        byPause.forEach((isPaused, some) -> CatalogueGaps.lostRanges(some, brokers())
                 .forEach(range -> ranges.add(
                         isPaused && range.advice() != GroupAdvice.PASS_WITH_PLUGIN ? range.whilePaused() : range)));
         return ranges;
@@ -149,10 +147,10 @@ final class LostOffsets {
                 && !examinedRows.contains(finding.identity());
     }
 
-    private void print(String verb, List<Coverage.Gap> gaps) {
-        for (Coverage.Gap gap : gaps) {
-            if (gap.position() != Position.LOCAL) {
-                String atAnEnd = gap.isPassed()
+    private void print(String verb, List<Gap> gaps) {
+        for (Gap gap : gaps) {
+            if (gap.position() != Position.ON_DISK) {
+                String atAnEnd = gap.isInner()
                         ? ""
                         : ", at an end of the tiered log (docs/guides/repair.md#if-the-first-or-last-segment-is-lost)";
                 session.print(verb + "offsets " + gap.start() + " to " + gap.last() + " of "
@@ -166,7 +164,7 @@ final class LostOffsets {
      *
      * @param hasRow whether the gap only arises because a row is retired
      */
-    private record GivenUp(Coverage.Gap gap, boolean hasRow) {}
+    private record GivenUp(Gap gap, boolean hasRow) {}
 
     private List<GivenUp> find(CheckScope scope) {
         if (policy.retirableTopics().isEmpty() && !policy.acceptsDataLoss()) {
@@ -186,7 +184,7 @@ final class LostOffsets {
             boolean hasLeader =
                     partition.omissions().stream().noneMatch(omission -> omission.what() == Unexamined.PARTITIONS);
             for (Finding gap : hasLeader ? givenUp(findings, ofRetired) : List.<Finding>of()) {
-                gaps.add(new GivenUp(gapOf(gap), ofRetired.intersects(GapRules.offsetsOf(gap))));
+                gaps.add(new GivenUp(Objects.requireNonNull(gap.gap()), ofRetired.intersects(GapRules.offsetsOf(gap))));
             }
         });
         return guard == null ? List.of() : gaps;
@@ -215,7 +213,7 @@ final class LostOffsets {
         // As long as a lost segment keeps its row, consumers wait in front of it.
         RangeSet<Long> kept = offsets(findings, policy::needsRetireOption);
         return findings.stream()
-                .filter(finding -> finding.kind() == FindingType.GAP || finding.cause() == FindingCause.ONLY_LOCAL)
+                .filter(finding -> finding.gap() != null)
                 .filter(gap -> policy.acceptsDataLoss()
                         || ofRetired.intersects(GapRules.offsetsOf(gap))
                         || (policy.isRetirable(gap.place()) && isListed))
@@ -228,28 +226,11 @@ final class LostOffsets {
                 findings.stream().filter(wanted).map(GapRules::offsetsOf).toList());
     }
 
-    private static Coverage.Gap gapOf(Finding finding) {
-        PartitionKey key = finding.place().key();
-        Range<Long> range = GapRules.offsetsOf(finding);
-        return new Coverage.Gap(
-                new TopicIdPartition(
-                        KafkaMapping.uuid(key.topicId()),
-                        key.partition(),
-                        finding.place().topic()),
-                range.lowerEndpoint(),
-                range.upperEndpoint(),
-                switch (finding.cause()) {
-                    case ONLY_LOCAL -> Position.LOCAL;
-                    case INNER_GAP -> Position.BETWEEN_SEGMENTS;
-                    default -> Position.AT_AN_END;
-                });
-    }
-
     /** A leader may serve a gap that has no row, for example in a topic that was once compacted. Groups get past it. */
     private boolean isConfirmed(GivenUp givenUp) {
-        Coverage.Gap gap = givenUp.gap();
+        Gap gap = givenUp.gap();
         LeaderConfirmation leader = new LeaderConfirmation(brokers(), session.trustsBucket());
-        if (gap.position() == Position.LOCAL || leader.isLost(gap, !isPaused(gap))) {
+        if (gap.position() == Position.ON_DISK || leader.isLost(gap, !isPaused(gap))) {
             return true;
         }
         if (givenUp.hasRow()) {
@@ -258,7 +239,7 @@ final class LostOffsets {
         return false;
     }
 
-    private boolean isPaused(Coverage.Gap gap) {
+    private boolean isPaused(Gap gap) {
         PartitionKey key = KafkaMapping.key(checker.clusterId(), gap.partition());
         return !checker.isInUse() || !checker.topics().quarantinesOf(key).isEmpty();
     }

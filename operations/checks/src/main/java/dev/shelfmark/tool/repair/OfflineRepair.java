@@ -21,8 +21,8 @@ import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.kafka.Brokers;
-import dev.shelfmark.tool.support.log.Coverage;
-import dev.shelfmark.tool.support.log.ExpiredOffsets;
+import dev.shelfmark.tool.support.log.CatalogueGaps;
+import dev.shelfmark.tool.support.log.Gap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -164,7 +164,7 @@ record OfflineRepair(
         PartitionFilter filter = session.filter();
         return filter.isPartial()
                 && gaps(brokers, leaderless).stream()
-                        .map(Coverage.Gap::partition)
+                        .map(Gap::partition)
                         .anyMatch(other -> !filter.selects(keyOf(other), other.topic()));
     }
 
@@ -286,17 +286,16 @@ record OfflineRepair(
         if (policy.acceptsDataLoss()) {
             return;
         }
-        List<Coverage.Gap> gaps = gaps(brokers, leaderless);
+        List<Gap> gaps = gaps(brokers, leaderless);
         if (!gaps.isEmpty()) {
             throw staysPaused(
-                    "the catalogue has no segment for " + Coverage.describe(gaps) + "; run this again for all topics");
+                    "the catalogue has no segment for " + Gap.describe(gaps) + "; run this again for all topics");
         }
     }
 
-    private List<Coverage.Gap> gaps(Brokers brokers, Set<PartitionKey> leaderless) {
-        List<Coverage.Gap> gaps =
-                Coverage.gaps(brokers, session.store().store(), id -> !leaderless.contains(keyOf(id)));
-        return ExpiredOffsets.leaveOut(gaps, brokers, session.listing(), checker.now());
+    private List<Gap> gaps(Brokers brokers, Set<PartitionKey> leaderless) {
+        List<Gap> gaps = CatalogueGaps.find(brokers, session.store().store(), id -> !leaderless.contains(keyOf(id)));
+        return CatalogueGaps.withoutExpired(gaps, brokers, session.listing(), checker.now());
     }
 
     private PartitionKey keyOf(TopicIdPartition id) {

@@ -154,8 +154,6 @@ record RepairPlan(
                                 + " have their records on disk. Save those first"
                                 + " (docs/guides/repair.md#save-records-that-only-the-brokers-have), and then run 'shelfmark"
                                 + " repair " + retireAtOnce(topic) + "'");
-            } else if (finding.cause() == FindingCause.ROW_OUTSIDE_LOG) {
-                unfinished.add("some rows of " + topic + " stay until their leader answers; run this again");
             } else if (finding.cause() == FindingCause.DELETED_TOPIC && policy.isRetirable(finding.place())) {
                 unfinished.add(
                         "some rows of " + topic + " can only be retired once they are older than --age. If no broker"

@@ -119,6 +119,7 @@ final class CheckBoundariesTest {
 
     @Test
     void topicsOfOtherClustersAreIgnored() {
+        shell.brokers.firstEpoch = 1;
         shell.topic(orders.key().topicId(), "orders", -1);
         orders.put(AuditFixture.finished(1, 0, 9));
         shell.cluster(new ClusterRecord("other", ClusterState.READY, 1, Shell.NOW, "bob", ""));

@@ -93,7 +93,7 @@ final class CheckCommandTest {
     @Test
     void aGapBetweenEpochs() {
         healthy().put(AuditFixture.finished(4, 600, 699), AuditFixture.finished(6, 750, 799));
-        finds(FindingCause.GAP, ",700,749,6,");
+        finds(FindingCause.GAP, ",700,749,,");
     }
 
     @Test
@@ -189,6 +189,7 @@ final class CheckCommandTest {
                 .hasLineCount(1);
 
         shell.topic(kept.key().topicId(), "kept", -1);
+        shell.brokers.firstEpoch = 1;
         Result result = check("--bootstrap-server", "here:1");
         assertThat(result.out().lines().skip(1))
                 .singleElement()
@@ -203,6 +204,7 @@ final class CheckCommandTest {
     void topicsThatWereDeletedCompletelyAreOnlyListed(int deletedTopics) {
         AuditFixture kept = AuditFixture.of(shell.store(), "kept", 0).put(AuditFixture.finished(1, 0, 99));
         shell.topic(kept.key().topicId(), "kept", -1);
+        shell.brokers.firstEpoch = 1;
         for (int i = 0; i < deletedTopics; i++) {
             AuditFixture.of(shell.store(), "deleted-" + i, 0)
                     .put(AuditFixture.segment(DELETE_SEGMENT_FINISHED, 0, 99, Map.of(1, 0L), MONTH));

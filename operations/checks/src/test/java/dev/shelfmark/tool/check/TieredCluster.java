@@ -70,6 +70,7 @@ public abstract class TieredCluster {
         orders = AuditFixture.of(shell.store(), TOPIC, 7);
         shell.topic(orders.key().topicId(), TOPIC, -1);
         shell.hideMetadataTopic();
+        shell.brokers.firstEpoch = 2;
     }
 
     /** A finished segment of broker 3, a month old and the newer the higher it starts. Its id begins with "-". */

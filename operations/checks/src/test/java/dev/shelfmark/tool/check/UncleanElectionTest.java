@@ -13,6 +13,7 @@ import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -21,6 +22,8 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Offsets up to 499 are tiered in epoch 2, and a replica with 250 records wins an unclean election. */
 final class UncleanElectionTest extends TieredCluster {
@@ -79,27 +82,33 @@ final class UncleanElectionTest extends TieredCluster {
         check("").exits(0);
     }
 
-    @Test
-    void aHealthyPartitionCostsNoRequest() {
-        shell.logEnd(TOPIC, 7, 700);
-        latestTiered(499);
-        AtomicInteger requests = new AtomicInteger();
-        shell.brokers.onEpochEnds = requests::incrementAndGet;
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLostRowIsRestoredWithoutGivingUpTheCutSegment(boolean isRecovery) {
+        repair(" --yes --retire orders").exits(0);
+        clean(" --include OUTSIDE_LOG").exits(0);
+        clean(" --yes").exits(0);
+        SegmentRecord first = rows().get(0);
+        row(in(SegmentState.COPY_SEGMENT_STARTED, first));
+        if (isRecovery) {
+            brokerRefuses();
+        }
 
-        repair("").exits(0);
+        repair(" --yes").exits(0);
 
-        assertThat(requests).hasValue(0);
+        assertThat(List.of(state(first), state(cut))).containsOnly(SegmentState.COPY_SEGMENT_FINISHED);
     }
 
     @Test
-    void manyPartitionsWithAbandonedSegmentsCostNoMoreRequestsThanOne() {
+    void manyPartitionsWithSupersededSegmentsCostNoMoreRequestsThanOne() {
+        shell.logEnd(TOPIC, 7, 700);
         assertThat(kinds()).containsExactly("OUTSIDE_LOG");
         int forOne = shell.brokers.epochRequests;
         for (int number = 0; number < 7; number++) {
             AuditFixture other = AuditFixture.of(shell.store(), TOPIC, number);
             other.put(upload(other, segment(0, 299)), upload(other, segment(300, 499)));
             shell.localStart(other.key().topicId(), TOPIC, number, 200);
-            shell.logEnd(TOPIC, number, 250);
+            shell.logEnd(TOPIC, number, 700);
         }
         shell.brokers.epochRequests = 0;
 
@@ -114,8 +123,8 @@ final class UncleanElectionTest extends TieredCluster {
             throw CommandException.kafka("no answer from the leader", null);
         };
 
-        assertThat(kinds()).containsExactly("NOT_EXAMINED");
-        clean("").exits(1);
+        assertThat(check("").exits(4).err()).contains("no answer from the leader");
+        clean("").exits(4);
     }
 
     @Test
@@ -124,9 +133,7 @@ final class UncleanElectionTest extends TieredCluster {
             throw CommandException.kafka("no answer from the leader", null);
         };
 
-        assertThat(repair(" --yes --retire orders").exits(1).err())
-                .contains("no answer from the leader", "some rows of orders stay until their leader answers")
-                .doesNotContain("--age");
+        assertThat(repair(" --yes --retire orders").exits(4).err()).contains("no answer from the leader");
 
         assertThat(state(cut)).isEqualTo(SegmentState.COPY_SEGMENT_FINISHED);
     }

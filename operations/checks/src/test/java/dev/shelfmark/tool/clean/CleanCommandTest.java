@@ -168,7 +168,8 @@ final class CleanCommandTest extends TieredCluster {
         upload(SegmentRecord.builder(UUID.randomUUID(), 100, 199, LeaderEpochs.of(3, 100))
                 .build());
 
-        assertThat(check("").err()).contains("2 x OUTDATED_ROWS", "1 x ORPHAN");
+        assertThat(check("").err()).contains("1 x OUTDATED_ROWS", "1 x OUTSIDE_LOG", "1 x ORPHAN");
+        assertThat(offline("check").err()).contains("2 x OUTDATED_ROWS");
     }
 
     @Test

@@ -169,6 +169,7 @@ final class StaleLogStartTest extends TieredCluster {
                 .sizeInBytes(SEGMENT_BYTES)
                 .build());
         delete(cutOff);
+        shell.brokers.epochEnds.put(2, 20L);
 
         assertLost("0 to 19");
     }

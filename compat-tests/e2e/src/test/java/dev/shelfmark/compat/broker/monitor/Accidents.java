@@ -293,9 +293,9 @@ public final class Accidents {
                     (watched, topic) -> watched.restartWith("metrics.jmx.exclude", "")),
             new Accident(
                     "abandoned-epoch",
-                    Reach.NOT_QUICK,
+                    Reach.ALL,
                     "ShelfmarkCheckFoundLoss GAP",
-                    "this epoch ends before offset",
+                    "has it in another epoch",
                     Accidents::abandonEpoch,
                     (watched, topic) ->
                             deleteRecordsBefore(topic, topic.offsets(0).localStart())),

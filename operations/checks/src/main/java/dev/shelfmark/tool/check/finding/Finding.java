@@ -8,9 +8,11 @@ import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.tool.storage.bucket.StoredSegment;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.log.Gap;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param action what repairs the problem; null if no change is known to be safe
  * @param deletableBytes the size of the objects that {@code clean} would delete, either now or once their row has been
  *     retired
+ * @param gap the gap that the finding reports; null for other findings
  * @param advice what to do about this finding, in whole sentences; empty if the advice for its kind applies
  */
 public record Finding(
@@ -39,6 +42,7 @@ public record Finding(
         String detail,
         @Nullable Action action,
         long deletableBytes,
+        @Nullable Gap gap,
         String advice) {
 
     /** The kind of this finding, which says what the operator must do. */
@@ -106,7 +110,7 @@ public record Finding(
     public record MoveLogStart() implements Action {}
 
     public static Finding of(FindingCause cause, Place place, String detail) {
-        return new Finding(cause, place, null, null, null, null, null, detail, null, 0, "");
+        return new Finding(cause, place, null, null, null, null, null, detail, null, 0, null, "");
     }
 
     public static Finding of(FindingCause cause, Place place, SegmentRecord row, String detail) {
@@ -116,6 +120,13 @@ public record Finding(
                 .withSegment(TextualId.of(row.segmentId()))
                 .withOffsets(row.startOffset(), row.endOffset(), null)
                 .withSince(beganWithEvent ? Instant.ofEpochMilli(row.eventTimestampMs()) : null);
+    }
+
+    /** Returns the finding that reports a gap. Its epoch is that of the first missing record, if that is known. */
+    public static Finding of(FindingCause cause, Place place, Gap gap, String detail) {
+        Map.Entry<Integer, Long> first = gap.epochs().firstEntry();
+        Integer epoch = first != null && first.getValue() == gap.start() ? first.getKey() : null;
+        return new Finding(cause, place, null, gap.start(), gap.last(), epoch, null, detail, null, 0, gap, "");
     }
 
     /** Returns a single finding that covers all of a partition's quarantines. */
@@ -142,16 +153,28 @@ public record Finding(
 
     public Finding withSegment(@Nullable String id) {
         return new Finding(
-                cause, place, id, startOffset, endOffset, epoch, since, detail, action, deletableBytes, advice);
+                cause, place, id, startOffset, endOffset, epoch, since, detail, action, deletableBytes, gap, advice);
     }
 
     public Finding withOffsets(@Nullable Long start, @Nullable Long end, @Nullable Integer ofEpoch) {
-        return new Finding(cause, place, segmentId, start, end, ofEpoch, since, detail, action, deletableBytes, advice);
+        return new Finding(
+                cause, place, segmentId, start, end, ofEpoch, since, detail, action, deletableBytes, gap, advice);
     }
 
     public Finding withSince(@Nullable Instant began) {
         return new Finding(
-                cause, place, segmentId, startOffset, endOffset, epoch, began, detail, action, deletableBytes, advice);
+                cause,
+                place,
+                segmentId,
+                startOffset,
+                endOffset,
+                epoch,
+                began,
+                detail,
+                action,
+                deletableBytes,
+                gap,
+                advice);
     }
 
     public Finding withAction(@Nullable Action newAction) {
@@ -166,6 +189,7 @@ public record Finding(
                 detail,
                 newAction,
                 deletableBytes,
+                gap,
                 advice);
     }
 
@@ -181,12 +205,13 @@ public record Finding(
                 detail,
                 action,
                 deletableBytes,
+                gap,
                 sentences);
     }
 
     public Finding withDeletableBytes(long bytes) {
         return new Finding(
-                cause, place, segmentId, startOffset, endOffset, epoch, since, detail, action, bytes, advice);
+                cause, place, segmentId, startOffset, endOffset, epoch, since, detail, action, bytes, gap, advice);
     }
 
     /** Returns the objects to delete. Call this only if the action is {@link DeleteObjects}. */

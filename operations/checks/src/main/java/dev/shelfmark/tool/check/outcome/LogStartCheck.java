@@ -14,11 +14,11 @@ import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
 import dev.shelfmark.tool.check.snapshot.SegmentCoverage;
 import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.Leaders;
-import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.ReadProbe;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import dev.shelfmark.tool.support.log.ExpiredOffsets;
+import dev.shelfmark.tool.support.log.LeaderLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -83,9 +83,8 @@ public final class LogStartCheck {
     }
 
     /** Returns the partition's {@link PartitionOutcome#deletedStart}, and notes a finding for {@link #finish}. */
-    public Backlog observe(
-            PartitionSnapshot snapshot, PartitionLog log, PartitionOutcome earlier, boolean mayMissObjects) {
-        LogRange range = snapshot.log();
+    public Backlog observe(PartitionSnapshot snapshot, PartitionLog log, PartitionOutcome earlier) {
+        LeaderLog range = snapshot.log();
         TieredOffsets tiered = snapshot.leaderOffsets();
         if (range == null || tiered == null) {
             return Backlog.NONE;
@@ -102,7 +101,7 @@ public final class LogStartCheck {
             justStarted.add(snapshot.partition().topicPartition().toString());
         } else if (isSingleRun || deletedStart.hasWaited(GRACE, snapshot.now())) {
             Finding finding = finding(snapshot, log.leader(), start, firstRetained - 1);
-            ProofOfLoss evidence = mayMissObjects ? ProofOfLoss.NONE : evidence(snapshot, finding);
+            ProofOfLoss evidence = snapshot.mayMissObjects() ? ProofOfLoss.NONE : evidence(snapshot, finding);
             suspects.put(snapshot.partition(), new Suspect(finding, log, evidence));
         }
         return deletedStart;

@@ -10,6 +10,7 @@ import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
 import dev.shelfmark.tool.check.snapshot.SegmentCoverage;
 import dev.shelfmark.tool.check.snapshot.SegmentObjects;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
+import dev.shelfmark.tool.support.log.LeaderLog.Membership;
 import dev.shelfmark.tool.support.log.RecordSet;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,18 +78,29 @@ final class FinishedRowRules {
         if (snapshot.isPaused() && snapshot.isBelowLogStart(row)) {
             return Optional.of(expired(snapshot, row));
         }
-        if (snapshot.isInFlight(row) && snapshot.whyAbandoned(row).isEmpty() && !isLostForLeader(snapshot, row)) {
-            return Optional.empty();
-        }
-        if (snapshot.isLost(row) && snapshot.whyAbandoned(row).isEmpty()) {
-            return Optional.of(withoutObjects(snapshot, row, "").withAction(snapshot.retirementOf(row)));
+        if (snapshot.membershipOf(row) != Membership.ABANDONED) {
+            if (snapshot.isInFlight(row) && !isLostForLeader(snapshot, row)) {
+                return Optional.empty();
+            }
+            if (snapshot.isLost(row)) {
+                return Optional.of(withoutObjects(snapshot, row, "").withAction(snapshot.retirementOf(row)));
+            }
         }
         Optional<String> whyOutside = snapshot.whyOutsideLog(row);
-        if (whyOutside.isEmpty()) {
+        if (whyOutside.isEmpty() || isWrong(snapshot, row)) {
             return Optional.empty();
         }
         FindingCause cause = snapshot.isSuperseded(row) ? FindingCause.ABANDONED_ROW : FindingCause.ROW_OUTSIDE_LOG;
         return Optional.of(snapshot.finding(cause, row, whyOutside.get()).withAction(snapshot.retirementOf(row)));
+    }
+
+    /** A row that contradicts its objects says nothing about the segment, so it is rewritten rather than given up. */
+    private static boolean isWrong(PartitionSnapshot snapshot, SegmentRecord row) {
+        return Optional.ofNullable(snapshot.objectsOf(row))
+                .filter(objects -> !objects.hasProblem())
+                .flatMap(objects -> objects.row(snapshot.now()))
+                .flatMap(described -> ContradictionRule.evaluate(snapshot, row, described))
+                .isPresent();
     }
 
     /** Whether the leader has to read a lost segment from the bucket, so that a repair can ask it instead of waiting. */

@@ -183,10 +183,7 @@ public final class MissingRowRules {
 
     private static Finding missingRow(PartitionSnapshot snapshot, SegmentRecord segment) {
         SegmentRecord row = snapshot.rows().find(segment.segmentId());
-        String ifCut = snapshot.isBeyondLogEnd(segment)
-                ? "; a repair can only rebuild the row once the log has reached offset " + segment.endOffset()
-                : "";
-        return snapshot.finding(FindingCause.MISSING_ROW, segment, describe(row) + ifCut)
+        return snapshot.finding(FindingCause.MISSING_ROW, segment, describe(row))
                 .withAction(new Finding.PutRow(row, segment));
     }
 

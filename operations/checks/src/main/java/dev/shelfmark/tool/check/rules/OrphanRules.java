@@ -10,11 +10,11 @@ import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
 import dev.shelfmark.tool.check.snapshot.SegmentCoverage;
 import dev.shelfmark.tool.check.snapshot.SegmentObjects;
 import dev.shelfmark.tool.check.snapshot.TopicExistence;
-import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import dev.shelfmark.tool.support.log.Actor;
 import dev.shelfmark.tool.support.log.ExpiredOffsets;
+import dev.shelfmark.tool.support.log.LeaderLog;
 import dev.shelfmark.tool.support.log.RecordSet;
 import dev.shelfmark.tool.support.log.RetentionLimits;
 import java.time.Instant;
@@ -203,7 +203,7 @@ public final class OrphanRules {
 
     private boolean isFull() {
         TopicInfo topic = Objects.requireNonNull(snapshot.topic().info());
-        LogRange log = snapshot.log();
+        LeaderLog log = snapshot.log();
         return log != null
                 && new ExpiredOffsets(topic, log, snapshot.onDisk(), snapshot.now())
                         .isFull(snapshot.rows().all(), coverage.segments());

@@ -50,8 +50,8 @@ public final class SegmentRules {
         Step missingRows = MissingRowRules.evaluate(snapshot, finishedRows.coverage());
         SegmentCoverage coverage = missingRows.coverage();
         List<Finding> damaged = FinishedRowRules.damagedObjects(snapshot, coverage);
-        PartitionSnapshot retained = snapshot.withRetainedLog(coverage);
-        List<Finding> gaps = GapRules.evaluate(retained, coverage);
+        long firstRetained = snapshot.firstRetained(coverage);
+        List<Finding> gaps = GapRules.evaluate(snapshot, coverage, firstRetained);
         List<Finding> dangling = DanglingRowRules.evaluate(snapshot, coverage);
         List<Finding> orphans = OrphanRules.evaluate(snapshot, coverage, gaps);
         List<Finding> findings = new ArrayList<>();
@@ -60,7 +60,7 @@ public final class SegmentRules {
         // Do not report missing objects if the segment has expired anyway. Kafka's retention will remove the row, and
         // move the log start offset past it.
         findings.removeIf(finding -> finding.cause() == FindingCause.ROW_WITHOUT_OBJECT
-                && Objects.requireNonNull(finding.endOffset()) < retained.goneBefore());
+                && Objects.requireNonNull(finding.endOffset()) < firstRetained);
         return findings;
     }
 

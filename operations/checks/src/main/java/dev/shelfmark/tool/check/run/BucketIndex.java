@@ -274,7 +274,8 @@ public final class BucketIndex implements AutoCloseable {
                 .filter(row -> !snapshot.isBelowLogStart(row))
                 .filter(row -> depth == Depth.EVERY_SEGMENT
                         || (fill && row.customMetadata() == null)
-                        || recordsInQuestion.intersects(row));
+                        || recordsInQuestion.intersects(row)
+                        || snapshot.whyOutsideLog(row).isPresent());
         readEach(compared.flatMap(row -> Stream.ofNullable(snapshot.objectsOf(row))), segments);
         readSuspectSizes(snapshot, segments);
     }

@@ -2,21 +2,13 @@ package dev.shelfmark.tool.check.run;
 
 import com.google.common.collect.Sets;
 import dev.shelfmark.kafka.KafkaMapping;
-import dev.shelfmark.retry.Backoff;
-import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.PartitionKey;
-import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.tool.check.finding.CheckSummary;
 import dev.shelfmark.tool.check.finding.CheckSummary.Unexamined;
 import dev.shelfmark.tool.check.finding.CheckedPartition;
 import dev.shelfmark.tool.check.finding.Finding;
-import dev.shelfmark.tool.check.finding.FindingCause;
-import dev.shelfmark.tool.check.rules.AbandonedEpochCheck;
-import dev.shelfmark.tool.check.rules.AbandonedSegments;
 import dev.shelfmark.tool.check.rules.EndedTopics;
-import dev.shelfmark.tool.check.rules.RowRules;
-import dev.shelfmark.tool.check.rules.SegmentRules;
-import dev.shelfmark.tool.check.snapshot.CatalogueMode;
+import dev.shelfmark.tool.check.run.PartitionCheck.Evaluation;
 import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
 import dev.shelfmark.tool.check.snapshot.Sources;
 import dev.shelfmark.tool.check.snapshot.TopicExistence;
@@ -30,11 +22,7 @@ import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import dev.shelfmark.tool.support.kafka.TolerantLeaders;
 import dev.shelfmark.tool.support.kafka.Unknown;
 import dev.shelfmark.tool.support.kafka.Unknown.Cause;
-import dev.shelfmark.tool.support.log.LeaderLog;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -51,12 +39,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of the checker over the selected partitions of a cluster.
- *
- * <p>Brokers keep writing while we read a partition, which can produce false findings. We therefore accept findings
- * only if the partition's version was the same before and after the read, and otherwise read it again. If it changes
- * during every read, we report only the findings that appeared each time. We then also drop any mismatch between the
- * summary and the rows, because the two can only be compared at the same version.
+ * One run of the checker over the selected partitions of a cluster. The {@link SnapshotReader} reads each partition, the
+ * {@link PartitionCheck} judges it, and this class keeps account of what could not be examined.
  */
 public final class CheckRun {
 
@@ -65,63 +49,35 @@ public final class CheckRun {
             "the partition has no leader, so its tiered offsets are unknown. Start one of its"
                     + " replicas or delete the topic, and then run this again";
 
-    private static final Set<FindingCause> OF_MISSING_OBJECTS =
-            Set.of(FindingCause.ROW_WITHOUT_OBJECT, FindingCause.DAMAGED_OBJECT);
-    private static final int MAX_READS = 5;
-    private static final Backoff PAUSES = new Backoff(Duration.ofMillis(50), Duration.ofMillis(100));
-
-    /** One read of a partition, with the resulting findings. */
-    private record Evaluation(PartitionSnapshot snapshot, List<Finding> findings) {
-
-        long version() {
-            return snapshot.rows().summary().version();
-        }
-
-        boolean missesObjects() {
-            return findings.stream().map(Finding::cause).anyMatch(OF_MISSING_OBJECTS::contains);
-        }
-
-        Set<Object> identities() {
-            return findings.stream().map(Finding::identity).collect(Collectors.toSet());
-        }
-    }
-
     private final Sources sources;
     private final Topics topics;
     private final CheckScope scope;
     private final SnapshotReader reader;
     private final @Nullable OutcomeCheck outcomes;
-    private final @Nullable AbandonedEpochCheck epochs;
+    private final PartitionCheck check;
 
     private final Set<CheckSummary.Omission> omissions = new HashSet<>();
     private final Set<String> hiddenTopics = new TreeSet<>();
     private final Set<PartitionKey> reportedAsDamaged = new HashSet<>();
     private final Map<TopicPartition, UUID> existingPartitions = new HashMap<>();
     private @Nullable String whyOffsetsAreUnknown;
-    private final Instant began;
-
-    /** Null without brokers, and once they have failed to answer. */
-    private @Nullable AbandonedSegments abandoned;
 
     private long partitions;
     private long segments;
     private long rows;
 
     /**
-     * @param outcomes null to look at neither outcomes nor abandoned epochs, for example because a repair cannot fix them
+     * @param outcomes null to leave out the outcomes, for example because a repair cannot fix them
      */
     CheckRun(ConsistencyChecker checker, Sources sources, CheckScope scope, @Nullable OutcomeCheck outcomes) {
         this.sources = sources;
         this.topics = checker.topics();
         this.scope = scope;
-        this.began = checker.now();
         checker.whyBucketIsUnlisted()
                 .ifPresent(why -> omit(Unexamined.OBJECTS, "did not look for missing or orphaned objects: " + why));
         this.reader = new SnapshotReader(checker, sources, scope, outcomes, checker.options().quick);
         this.outcomes = outcomes;
-        this.epochs = outcomes == null || sources.brokers() == null || checker.options().quick
-                ? null
-                : new AbandonedEpochCheck(sources, topics);
+        this.check = new PartitionCheck(reader, topics, scope.mode(), why -> omit(Unexamined.WORK_IN_PROGRESS, why));
     }
 
     /** Checks each partition, and passes its findings to the consumer, ordered by cause. */
@@ -142,7 +98,6 @@ public final class CheckRun {
             outcomes.finish().forEach(finding -> found.accept(List.of(finding)));
             outcomes.whyNotExamined().ifPresent(reason -> omit(Unexamined.SIZES, reason));
         }
-        checkEpochs(found);
         recordUnanswered();
         recordHiddenTopics();
         reader.whyListingIsIncomplete().ifPresent(reason -> omit(Unexamined.OBJECTS, reason));
@@ -150,20 +105,10 @@ public final class CheckRun {
         return new CheckSummary(partitions, segments, rows, omissions);
     }
 
-    private void checkEpochs(Consumer<List<Finding>> found) {
-        try {
-            if (epochs != null) {
-                epochs.finish(found);
-            }
-        } catch (CommandException e) {
-            omit(Unexamined.COVERAGE, AbandonedEpochCheck.whyNotExamined(e));
-        }
-    }
-
     /** Checks each partition, and passes the result to the consumer. */
     void forEachPartition(BiConsumer<CheckedPartition, PartitionSnapshot> checked) {
         reader.forEach(readTieredOffsets(), first -> {
-            Evaluation evaluation = evaluateUntilStable(first);
+            Evaluation evaluation = check.examine(first);
             checked.accept(conclude(evaluation), evaluation.snapshot());
         });
     }
@@ -190,8 +135,6 @@ public final class CheckRun {
                 }
                 offsets.put(keyOf(id), tiered);
             });
-            abandoned = new AbandonedSegments(
-                    leaders, led.stream().map(TopicIdPartition::topicPartition).collect(Collectors.toSet()), began);
             return offsets::get;
         } catch (CommandException e) {
             whyOffsetsAreUnknown =
@@ -230,123 +173,14 @@ public final class CheckRun {
             reportedAsDamaged.add(snapshot.key());
         }
         if (outcomes != null) {
-            findings = outcomes.add(snapshot, findings, reader.mayMissObjects());
+            findings = outcomes.add(snapshot, findings);
             findings = EndedTopics.confirm(snapshot, findings, sources);
-        }
-        if (epochs != null) {
-            epochs.add(snapshot);
         }
         return new CheckedPartition(
                 snapshot.place(),
                 findings,
                 recordOmissions(snapshot),
                 snapshot.rows().newestVersion());
-    }
-
-    /** Reads a partition again for as long as it has findings and keeps changing. */
-    private Evaluation evaluateUntilStable(PartitionSnapshot first) {
-        Evaluation latest = evaluate(first);
-        if (latest.findings().isEmpty()) {
-            return latest;
-        }
-        // If objects are missing and brokers are writing, use version -1 to force a second read. We searched the bucket
-        // after reading the rows, so a broker may have deleted the segment in between.
-        long versionBefore = latest.missesObjects() && !first.isPaused() ? -1 : topics.version(first.key());
-        Set<Object> inEveryRead = new HashSet<>(latest.identities());
-        for (int reads = 1; !latest.findings().isEmpty() && latest.version() != versionBefore; reads++) {
-            if (reads == MAX_READS) {
-                omit(
-                        Unexamined.WORK_IN_PROGRESS,
-                        "some partitions kept changing while they were read, so their partition summaries"
-                                + " were not checked");
-                List<Finding> confirmed = latest.findings().stream()
-                        .filter(finding -> finding.cause() != FindingCause.SUMMARY_MISMATCH)
-                        .filter(finding -> inEveryRead.contains(finding.identity()))
-                        .toList();
-                return new Evaluation(latest.snapshot(), confirmed);
-            }
-            if (reads > 1) {
-                Ticker.SYSTEM.sleep(PAUSES.pause(reads));
-            }
-            versionBefore = latest.version();
-            latest = evaluate(first.withRows(reader.readAgain(latest.snapshot())));
-            inEveryRead.retainAll(latest.identities());
-        }
-        return latest;
-    }
-
-    private Evaluation evaluate(PartitionSnapshot read) {
-        reader.readObjects(read);
-        PartitionSnapshot snapshot = withEpochEnds(read);
-        List<Finding> ofSegments = segmentFindings(snapshot);
-        if (ofSegments.stream().anyMatch(finding -> needsCurrentLog(finding, snapshot))) {
-            ofSegments = segmentFindings(withEpochEnds(reader.withCurrentLog(snapshot)));
-        }
-        if (snapshot.rows().isExcerpt() && ofSegments.stream().anyMatch(CheckRun::isLoss)) {
-            // Read the whole partition, because the rows outside the excerpt may show that the records have expired, or
-            // that another segment holds them.
-            return evaluate(snapshot.withRows(reader.readRows(snapshot.key())));
-        }
-        List<Finding> findings = new ArrayList<>(ofSegments);
-        if (reader.mayMissObjects()) {
-            // Such a listing cannot prove that records are lost.
-            findings.replaceAll(
-                    finding -> finding.action() instanceof Finding.MoveConsumers ? finding.withAction(null) : finding);
-        }
-        if (abandoned == null) {
-            // A segment that reaches beyond the end of the log may still be needed up to where its epoch was cut.
-            findings.replaceAll(finding -> finding.cause() == FindingCause.ROW_OUTSIDE_LOG && !snapshot.isPaused()
-                    ? finding.withAction(null)
-                    : finding);
-        }
-        findings.addAll(RowRules.evaluate(snapshot));
-        List<Quarantine> quarantines = topics.quarantineStatus()
-                .quarantinesAt(snapshot.key(), snapshot.rows().summary().version());
-        if (scope.mode() == CatalogueMode.IN_USE && !quarantines.isEmpty()) {
-            findings.add(Finding.ofQuarantines(snapshot.place(), quarantines));
-        }
-        findings.sort(Comparator.comparing(Finding::cause));
-        return new Evaluation(snapshot, findings);
-    }
-
-    /** Stops asking after a failure that no silent leader explains, because each may take as long as the client's timeout. */
-    private PartitionSnapshot withEpochEnds(PartitionSnapshot snapshot) {
-        if (abandoned == null) {
-            return snapshot;
-        }
-        TopicPartition partition = snapshot.partition().topicPartition();
-        try {
-            Answer<Map<Integer, Long>> ends = abandoned.epochEnds(snapshot);
-            return ends.is(Cause.DELETED) || (ends.known().isEmpty() && sources.isUnanswered(partition))
-                    ? snapshot.withLog(null)
-                    : snapshot.withEpochEnds(ends.orFail(LeaderLog.ACTION + " " + partition));
-        } catch (CommandException e) {
-            abandoned = null;
-            omit(Unexamined.COVERAGE, AbandonedEpochCheck.whyNotExamined(e));
-            return snapshot;
-        }
-    }
-
-    private static List<Finding> segmentFindings(PartitionSnapshot snapshot) {
-        return SegmentRules.evaluate(snapshot).stream()
-                .filter(finding -> !snapshot.rows().isDueToOmittedRows(finding))
-                .toList();
-    }
-
-    private static boolean isLoss(Finding finding) {
-        return finding.cause().severity() == FindingCause.Severity.LOSS;
-    }
-
-    /**
-     * Whether to fetch the log's offsets again before reporting a finding. A serious finding may be a false alarm if
-     * the log's start or end has moved since the run began, and the log's size may show that objects have expired.
-     */
-    private static boolean needsCurrentLog(Finding finding, PartitionSnapshot snapshot) {
-        return switch (finding.cause().severity()) {
-            case LOSS -> true;
-            case ERROR -> !snapshot.isPaused();
-            case WARNING -> finding.cause() == FindingCause.POSSIBLE_LAST_COPY;
-        };
     }
 
     /**

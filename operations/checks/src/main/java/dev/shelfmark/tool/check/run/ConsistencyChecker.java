@@ -301,12 +301,12 @@ public final class ConsistencyChecker {
         return run(new CheckRun(this, sources, CheckScope.all(CatalogueMode.IN_USE), outcomes), found);
     }
 
-    /** Checks all selected partitions of a catalogue that is in use, without looking at outcomes or for abandoned epochs. */
+    /** Checks all selected partitions of a catalogue that is in use, without looking at outcomes. */
     public CheckSummary checkPartitions(Consumer<List<Finding>> found) {
         return checkPartitions(CheckScope.all(CatalogueMode.IN_USE), found);
     }
 
-    /** Checks the partitions in a scope, without looking at outcomes or for abandoned epochs. */
+    /** Checks the partitions in a scope, without looking at outcomes. */
     public CheckSummary checkPartitions(CheckScope scope, Consumer<List<Finding>> found) {
         return run(new CheckRun(this, sources, scope, null), found);
     }

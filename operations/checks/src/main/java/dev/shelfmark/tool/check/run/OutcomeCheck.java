@@ -117,7 +117,7 @@ final class OutcomeCheck {
      * Returns a partition's findings with those about its outcomes added. A stall replaces the findings about the
      * unfinished uploads or deletions that are part of it.
      */
-    List<Finding> add(PartitionSnapshot snapshot, List<Finding> findings, boolean mayMissObjects) {
+    List<Finding> add(PartitionSnapshot snapshot, List<Finding> findings) {
         if (skipped.contains(snapshot.key()) || !snapshot.topic().existence().exists() || snapshot.isTieringOff()) {
             return findings;
         }
@@ -153,7 +153,7 @@ final class OutcomeCheck {
                                 new RetentionCheck.Sizes(remote, progress.waitingBytes()),
                                 earlier.retention().backlog(),
                                 deletionIsStalled),
-                        logStarts.observe(snapshot, log, earlier, mayMissObjects),
+                        logStarts.observe(snapshot, log, earlier),
                         lateEpochs.observe(snapshot, log, earlier.withoutEpoch())));
         if (reads != null && !lateLeaders.contains(snapshot.place())) {
             reads.add(snapshot.place(), log);

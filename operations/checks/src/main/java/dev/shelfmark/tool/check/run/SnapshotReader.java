@@ -18,10 +18,10 @@ import dev.shelfmark.tool.check.snapshot.Sources;
 import dev.shelfmark.tool.check.snapshot.Topics;
 import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.Leaders;
-import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
+import dev.shelfmark.tool.support.log.LeaderLog;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -99,7 +99,7 @@ final class SnapshotReader {
         }
         keys.removeIf(scope.partitions().negate().or(topics::isDeletedCompletely));
         keys.addAll(scope.required());
-        Map<PartitionKey, LogRange> logs = Answer.onlyKnown(topics.logs(keys));
+        Map<PartitionKey, LeaderLog> logs = topics.logs(keys);
         BiConsumer<PartitionKey, PartitionRows> withRows = (key, rows) -> {
             // The leader may have fallen silent since, and we must not wait for it again in each of its partitions.
             boolean isUnanswered = sources.isUnanswered(topics.partition(key).topicPartition());
@@ -114,13 +114,23 @@ final class SnapshotReader {
     }
 
     private PartitionSnapshot snapshot(
-            PartitionKey key, PartitionRows rows, @Nullable LogRange log, @Nullable Answer<TieredOffsets> tiered) {
+            PartitionKey key, PartitionRows rows, @Nullable LeaderLog log, @Nullable Answer<TieredOffsets> tiered) {
         Map<UUID, SegmentObjects> objects = index == null ? null : index.segments(key);
         KnownTopic topic = topics.topic(
                 key.topicId(),
                 () -> topicNameIn(objects).or(() -> topics.quarantineStatus().topicNameOf(key)));
         return new PartitionSnapshot(
-                key, topic, rows, log, tiered, null, Map.of(), objects, modeOf(key), checker.now(), checker.options());
+                key,
+                topic,
+                rows,
+                log,
+                tiered,
+                null,
+                objects,
+                mayMissObjects(),
+                modeOf(key),
+                checker.now(),
+                checker.options());
     }
 
     /**
@@ -129,7 +139,7 @@ final class SnapshotReader {
      */
     private List<PartitionKey> readExcerpts(
             List<PartitionKey> keys,
-            Map<PartitionKey, LogRange> logs,
+            Map<PartitionKey, LeaderLog> logs,
             Function<PartitionKey, @Nullable Answer<TieredOffsets>> tiered,
             BiConsumer<PartitionKey, PartitionRows> action) {
         Set<PartitionKey> unread = new LinkedHashSet<>(keys);
@@ -172,7 +182,7 @@ final class SnapshotReader {
      * whole log, so we ask for many such segments only if a closed segment seems to be waiting.
      */
     private Excerpt.Request excerptRequest(
-            PartitionKey key, @Nullable LogRange log, @Nullable Answer<TieredOffsets> answer) {
+            PartitionKey key, @Nullable LeaderLog log, @Nullable Answer<TieredOffsets> answer) {
         if (hasOnlyLeftovers(key)) {
             return Excerpt.Request.ofLeftovers(key);
         }
@@ -254,9 +264,9 @@ final class SnapshotReader {
     }
 
     /** Completes a snapshot with the details about its objects that the listing does not provide. */
-    void readObjects(PartitionSnapshot snapshot) {
+    PartitionSnapshot withObjects(PartitionSnapshot snapshot) {
         if (index == null) {
-            return;
+            return snapshot;
         }
         index.confirmInventory(snapshot);
         if (snapshot.topic().existence().exists() && !snapshot.isTieringOff()) {
@@ -264,6 +274,8 @@ final class SnapshotReader {
         }
         index.searchLostObjects(snapshot);
         index.checkFormerPrefixes(snapshot);
+        // The search for lost objects may just have shown that the listing is incomplete.
+        return snapshot.withMayMissObjects(mayMissObjects());
     }
 
     Optional<String> whySizesWereNotCompared() {
@@ -275,17 +287,16 @@ final class SnapshotReader {
     }
 
     /** Whether the bucket may have objects that its listing lacks. An inventory always lacks the newest ones. */
-    boolean mayMissObjects() {
+    private boolean mayMissObjects() {
         return index == null
                 ? checker.whyBucketIsUnlisted().isPresent()
                 : index.bucket().hasInventory() || whyListingIsIncomplete().isPresent();
     }
 
-    /** Asks the leader again where the log begins and ends, and for its size if retention depends on that. */
+    /** Asks the leader again about its log, and for its size if retention depends on that. */
     PartitionSnapshot withCurrentLog(PartitionSnapshot snapshot) {
         PartitionLog onDisk = readLocalLog(snapshot);
-        Answer<LogRange> log = topics.logs(List.of(snapshot.key())).get(snapshot.key());
-        return (log == null ? snapshot : snapshot.withLog(log.known().orElse(null))).withOnDisk(onDisk);
+        return snapshot.withLog(topics.logs(List.of(snapshot.key())).get(snapshot.key()), onDisk);
     }
 
     private @Nullable PartitionLog readLocalLog(PartitionSnapshot snapshot) {

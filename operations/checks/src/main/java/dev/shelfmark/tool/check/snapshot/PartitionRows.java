@@ -9,8 +9,7 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.Excerpt;
 import dev.shelfmark.store.admin.Pages;
 import dev.shelfmark.store.admin.PartitionScan;
-import dev.shelfmark.tool.check.finding.Finding;
-import dev.shelfmark.tool.check.finding.FindingType;
+import dev.shelfmark.tool.support.log.Gap;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -124,15 +123,9 @@ public record PartitionRows(
         return excerpt == null || excerpt.omittedBefore() <= Math.max(offset, excerpt.omittedAfter());
     }
 
-    /** Whether a finding is a false gap, caused by the rows that the excerpt leaves out. */
-    public boolean isDueToOmittedRows(Finding finding) {
-        Long start = finding.startOffset();
-        Long end = finding.endOffset();
-        return excerpt != null
-                && (finding.kind() == FindingType.GAP || finding.kind() == FindingType.ONLY_LOCAL)
-                && start != null
-                && end != null
-                && excerpt.omits(start, end);
+    /** Whether a gap is only apparent, because the excerpt leaves out the rows of its offsets. */
+    public boolean omits(Gap gap) {
+        return excerpt != null && excerpt.omits(gap.start(), gap.last());
     }
 
     public Collection<SegmentRecord> all() {

@@ -3,6 +3,8 @@ package dev.shelfmark.tool.check.snapshot;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
 
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
@@ -10,13 +12,15 @@ import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.support.kafka.Answer;
-import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import dev.shelfmark.tool.support.log.Actor;
 import dev.shelfmark.tool.support.log.ExpiredOffsets;
-import dev.shelfmark.tool.support.log.RecordSet;
+import dev.shelfmark.tool.support.log.Gap;
+import dev.shelfmark.tool.support.log.GapFinder;
+import dev.shelfmark.tool.support.log.LeaderLog;
+import dev.shelfmark.tool.support.log.LeaderLog.Membership;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -29,61 +33,73 @@ import org.jspecify.annotations.Nullable;
  * What the catalogue, the brokers and the bucket say about one partition. The rules see nothing else, which makes them
  * easy to test.
  *
- * @param log where the brokers' log begins and ends; null if no leader was asked, or has answered
+ * @param log the leader's offsets and epochs; null if no leader was asked, or has answered
  * @param tiered the offsets that the leader considers tiered, fetched before the rows were read; null if the brokers
  *     were not asked, or do not tier the partition
  * @param onDisk the leader's local log; null if it was not fetched. A check run fetches it only when a finding may
  *     depend on its size
- * @param epochEnds where the leader says that an epoch has ended, if that is earlier than its segments claim. For
- *     example, 0 maps to 250 if an unclean election has removed epoch 0's records from offset 250 on
  * @param objects the segments in the bucket, listed before the rows were read; null if no bucket is configured
+ * @param mayMissObjects whether the bucket may have objects that its listing lacks, so that it proves no loss
  * @param mode whether brokers may be writing to the partition
  */
 public record PartitionSnapshot(
         PartitionKey key,
         KnownTopic topic,
         PartitionRows rows,
-        @Nullable LogRange log,
+        @Nullable LeaderLog log,
         @Nullable Answer<TieredOffsets> tiered,
         @Nullable PartitionLog onDisk,
-        Map<Integer, Long> epochEnds,
         @Nullable Map<UUID, SegmentObjects> objects,
+        boolean mayMissObjects,
         CatalogueMode mode,
         Instant now,
         CheckOptions options) {
 
     public PartitionSnapshot withRows(PartitionRows newRows) {
-        return new PartitionSnapshot(key, topic, newRows, log, tiered, onDisk, epochEnds, objects, mode, now, options);
+        return new PartitionSnapshot(
+                key, topic, newRows, log, tiered, onDisk, objects, mayMissObjects, mode, now, options);
     }
 
-    public PartitionSnapshot withLog(@Nullable LogRange newLog) {
-        return new PartitionSnapshot(key, topic, rows, newLog, tiered, onDisk, epochEnds, objects, mode, now, options);
+    public PartitionSnapshot withLog(@Nullable LeaderLog newLog, @Nullable PartitionLog local) {
+        return new PartitionSnapshot(
+                key, topic, rows, newLog, tiered, local, objects, mayMissObjects, mode, now, options);
     }
 
-    public PartitionSnapshot withOnDisk(@Nullable PartitionLog local) {
-        return new PartitionSnapshot(key, topic, rows, log, tiered, local, epochEnds, objects, mode, now, options);
-    }
-
-    public PartitionSnapshot withEpochEnds(Map<Integer, Long> ends) {
-        return new PartitionSnapshot(key, topic, rows, log, tiered, onDisk, ends, objects, mode, now, options);
+    public PartitionSnapshot withMayMissObjects(boolean mayMiss) {
+        return new PartitionSnapshot(key, topic, rows, log, tiered, onDisk, objects, mayMiss, mode, now, options);
     }
 
     /**
-     * Returns this snapshot with the range of offsets that should still be readable. That starts after the log start offset
-     * if the first segments are missing only because they have expired.
+     * Returns the gaps that these segments leave, including those whose offsets have expired.
+     *
+     * @param readable ordered by start offset
      */
-    public PartitionSnapshot withRetainedLog(SegmentCoverage coverage) {
+    public List<Gap> gapsLeftBy(List<SegmentRecord> readable) {
+        GapFinder finder = new GapFinder(
+                partition(),
+                rows.all().stream()
+                        .filter(row -> !row.finished() && isInFlight(row))
+                        .toList());
+        TieredOffsets offsets = leaderOffsets();
+        return log == null || offsets == null
+                ? finder.betweenRows(readable)
+                : finder.inLog(log, offsets, rows.summary().highestOffsets(), readable);
+    }
+
+    /**
+     * Returns the first offset that should still be readable. That is later than the log start offset if the first
+     * segments are missing only because they have expired.
+     */
+    public long firstRetained(SegmentCoverage coverage) {
         TopicInfo info = topic.info();
         TieredOffsets offsets = leaderOffsets();
         if (info == null || log == null || offsets == null) {
-            return this;
+            return goneBefore();
         }
         List<SegmentRecord> readable = coverage.segments().stream()
                 .filter(segment -> !lacksObjects(segment))
                 .toList();
-        long start =
-                new ExpiredOffsets(info, log, onDisk, now).firstRetained(rows.all(), readable, offsets.localStart());
-        return withLog(new LogRange(start, log.leaderEpoch(), log.end()));
+        return new ExpiredOffsets(info, log, onDisk, now).firstRetained(rows.all(), readable, offsets.localStart());
     }
 
     /**
@@ -132,78 +148,55 @@ public record PartitionSnapshot(
         return row.endOffset() < goneBefore();
     }
 
-    public boolean isBeyondLogEnd(SegmentRecord row) {
-        return log != null && row.endOffset() >= log.end();
+    /** Returns how much of a segment belongs to the leader's log. Without a leader, we assume that all of it does. */
+    public Membership membershipOf(SegmentRecord segment) {
+        return log == null ? Membership.WHOLE : log.membershipOf(segment);
     }
 
     /**
-     * Returns why a segment cannot be part of the brokers' current log; empty if it can. Brokers would either delete
+     * Returns why a segment cannot be part of the brokers' current log; empty if it can. Brokers would either ignore
      * such a segment, or confuse its records with newer records at the same offsets.
      */
     public Optional<String> whyOutsideLog(SegmentRecord segment) {
-        int lastEpoch = segment.leaderEpochs().lastEpoch();
-        if (log != null && !isBelowLogStart(segment) && lastEpoch < log.leaderEpoch()) {
-            return Optional.of("the segment's last leader epoch is " + lastEpoch + ", but the log begins with epoch "
-                    + log.leaderEpoch());
-        }
-        Optional<String> abandoned = whyAbandoned(segment);
-        if (abandoned.isPresent()) {
-            return abandoned;
-        }
-        if (log != null && isBeyondLogEnd(segment) && !isCutButNeeded(segment)) {
-            return Optional.of("the segment ends at offset " + segment.endOffset() + ", but the log ends before offset "
-                    + log.end());
-        }
-        return Optional.empty();
-    }
-
-    /**
-     * Whether an unclean election has removed only the end of a segment from the log, and its beginning is still needed.
-     * For example, if a segment has offsets 200 to 299 and the log now ends at 250, brokers still read 200 to 249
-     * through its row. Without a row, the segment is needed unless those records can be read elsewhere.
-     */
-    private boolean isCutButNeeded(SegmentRecord segment) {
-        return !isPaused()
-                && epochEnds.containsKey(segment.leaderEpochs().lastEpoch())
-                && (rows.find(segment.segmentId()) != null || !hasOtherCopy(segment));
-    }
-
-    /**
-     * Whether a segment's records before the cut are in finished segments too, or have yet to be uploaded. The same
-     * offsets in another leader epoch are no copy, because the leader may never have had that epoch.
-     */
-    private boolean hasOtherCopy(SegmentRecord segment) {
-        TieredOffsets offsets = leaderOffsets();
-        if (offsets == null) {
-            return false;
-        }
-        RecordSet copies = new RecordSet();
-        rows.in(COPY_SEGMENT_FINISHED).stream().filter(this::hasIntactObjects).forEach(copies::add);
-        return segment.epochRanges().stream()
-                .allMatch(range -> copies.covers(range, goneBefore(), Math.min(cutOf(range.epoch()), offsets.end())));
-    }
-
-    /** Returns where the leader has cut an epoch, or {@link Long#MAX_VALUE}. */
-    public long cutOf(int epoch) {
-        return epochEnds.getOrDefault(epoch, Long.MAX_VALUE);
-    }
-
-    /** Explains that a segment is abandoned, which means that the log was cut before its first record; empty otherwise. */
-    public Optional<String> whyAbandoned(SegmentRecord segment) {
-        if (epochEnds.isEmpty() || isBelowLogStart(segment)) {
+        if (log == null) {
             return Optional.empty();
         }
-        return segment.epochRanges().stream()
-                .findFirst()
-                .filter(first -> cutOf(first.epoch()) <= first.start())
-                .map(first ->
-                        "the segment is abandoned, because an unclean election or a restore of older disks has ended"
-                                + " leader epoch " + first.epoch() + " before offset " + epochEnds.get(first.epoch()));
+        return switch (log.membershipOf(segment)) {
+            case EXPIRED, WHOLE -> Optional.empty();
+            case CUT -> isNeeded(segment, log) ? Optional.empty() : Optional.of(log.whyNotWhole(segment));
+            case ABANDONED, AHEAD -> Optional.of(log.whyNotWhole(segment));
+        };
     }
 
-    /** Whether new records have taken the offsets of an abandoned segment, so that it is too late to bring it back. */
+    /**
+     * Whether brokers need a segment that an unclean election has cut. For example, if a segment has offsets 200 to 299
+     * and its epoch now ends at 250, they still read 200 to 249 through its finished row. Without such a row, the segment
+     * is needed only if it fills a gap, because a read from it may run on into the abandoned records.
+     */
+    private boolean isNeeded(SegmentRecord cut, LeaderLog ofLeader) {
+        SegmentRecord row = rows.find(cut.segmentId());
+        if ((row != null && row.finished()) || leaderOffsets() == null) {
+            return true;
+        }
+        RangeSet<Long> held = TreeRangeSet.create(ofLeader.offsetsIn(cut));
+        return gapsLeftBy(rows.in(COPY_SEGMENT_FINISHED).stream()
+                        .filter(this::hasIntactObjects)
+                        .toList())
+                .stream()
+                .anyMatch(gap -> held.intersects(gap.offsets()));
+    }
+
+    /**
+     * Whether new records have taken the offsets of a segment outside the log, so that it is too late to bring it back.
+     * A segment that is older than the whole log may belong to other disks, unless the log was tiered since it began.
+     */
     public boolean isSuperseded(SegmentRecord segment) {
-        return whyAbandoned(segment).isPresent() && !isBeyondLogEnd(segment);
+        if (log == null || log.membershipOf(segment) == Membership.AHEAD || segment.endOffset() >= log.end()) {
+            return false;
+        }
+        int firstEpoch = log.firstEpoch().orElse(0);
+        return segment.leaderEpochs().lastEpoch() >= firstEpoch
+                || rows.summary().highestOffsets().ceilingKey(firstEpoch) != null;
     }
 
     /**

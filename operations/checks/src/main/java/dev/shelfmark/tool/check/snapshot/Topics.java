@@ -21,12 +21,11 @@ import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.storage.bucket.ObjectName;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Acls;
-import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.Leaders;
-import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
+import dev.shelfmark.tool.support.log.LeaderLog;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -381,10 +380,10 @@ public final class Topics {
     }
 
     /**
-     * Asks the leaders where the partitions' logs begin and end. The request goes by topic name, and a name may have
+     * Asks the leaders about the partitions' logs, and returns those that are known. The request goes by topic name, and a name may have
      * been reused, so we ask only about partitions that have a leader under the same topic id.
      */
-    public Map<PartitionKey, Answer<LogRange>> logs(Collection<PartitionKey> keys) {
+    public Map<PartitionKey, LeaderLog> logs(Collection<PartitionKey> keys) {
         Map<TopicPartition, PartitionKey> led = new HashMap<>();
         for (PartitionKey key : keys) {
             KnownTopic topic = topics.get(key.topicId());
@@ -392,10 +391,10 @@ public final class Topics {
                 led.put(new TopicPartition(topic.name(), key.partition()), key);
             }
         }
-        Map<PartitionKey, Answer<LogRange>> logs = new HashMap<>();
+        Map<PartitionKey, LeaderLog> logs = new HashMap<>();
         Leaders leaders = sources.leaders();
         if (leaders != null && !led.isEmpty()) {
-            leaders.ranges(led.keySet()).forEach((partition, log) -> logs.put(led.get(partition), log));
+            LeaderLog.require(leaders, led.keySet()).forEach((partition, log) -> logs.put(led.get(partition), log));
         }
         return logs;
     }

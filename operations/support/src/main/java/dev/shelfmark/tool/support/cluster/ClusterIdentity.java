@@ -16,7 +16,7 @@ import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
-import dev.shelfmark.tool.support.log.Coverage;
+import dev.shelfmark.tool.support.log.CatalogueGaps;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -252,7 +252,7 @@ public final class ClusterIdentity {
         }
         if (hasSegments
                 && layout.seesAllTopics()
-                && !Coverage.allTiered(brokers).isEmpty()) {
+                && !CatalogueGaps.allTiered(brokers).isEmpty()) {
             return Optional.of("both have tiered segments");
         }
         return layout.metadataTopic()

@@ -37,6 +37,16 @@ public interface Leaders {
      */
     Map<TopicIdPartition, Answer<PartitionLog>> logs(Collection<String> topics);
 
+    /**
+     * Returns the values with which this way of asking goes on. Leaves out deleted topics, and fails if another answer is
+     * unknown, unless the leaders are tolerant.
+     *
+     * @param action completes "cannot", and is followed by the partition
+     */
+    default <T> Map<TopicPartition, T> usable(String action, Map<TopicPartition, Answer<T>> answers) {
+        return Answer.required(action, answers);
+    }
+
     /** Returns where each log begins and ends. */
     default Map<TopicPartition, Answer<LogRange>> ranges(Set<TopicPartition> partitions) {
         // The starts come first, because OffsetKind explains a missing end on the assumption that the leader answers.

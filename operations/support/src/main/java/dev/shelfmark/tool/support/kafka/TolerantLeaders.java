@@ -48,9 +48,12 @@ public final class TolerantLeaders implements Leaders {
     @Override
     public Map<TopicPartition, Answer<NavigableMap<Integer, Long>>> epochEnds(
             Map<TopicPartition, Integer> firstEpochs) {
-        return askOnce(
+        int known = whyUnanswered.size();
+        var answers = askOnce(
                 firstEpochs.keySet(),
                 answering -> brokers.epochEnds(Maps.filterKeys(firstEpochs, answering::contains)));
+        afterAsking(firstEpochs.keySet(), known);
+        return answers;
     }
 
     @Override
@@ -67,6 +70,11 @@ public final class TolerantLeaders implements Leaders {
         });
         afterAsking(led, known);
         return logs;
+    }
+
+    @Override
+    public <T> Map<TopicPartition, T> usable(String action, Map<TopicPartition, Answer<T>> answers) {
+        return Answer.onlyKnown(answers);
     }
 
     /**

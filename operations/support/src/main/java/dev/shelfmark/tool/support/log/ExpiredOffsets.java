@@ -2,29 +2,16 @@ package dev.shelfmark.tool.support.log;
 
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 
-import dev.shelfmark.kafka.KafkaMapping;
-import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.store.StoreException;
-import dev.shelfmark.store.admin.CatalogueListing;
-import dev.shelfmark.store.admin.CatalogueListing.Kept;
-import dev.shelfmark.tool.support.kafka.Answer;
-import dev.shelfmark.tool.support.kafka.Brokers;
-import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,11 +23,10 @@ import org.jspecify.annotations.Nullable;
  * if the topic's retention would delete them now. This conclusion only decides what is reported. We do not delete
  * objects until the log start offset has passed them too.
  *
- * @param log the log's offsets, as the leader reports them
  * @param onDisk the leader's local log, or null if it is unknown, in which case size-based retention is not considered
  */
 public record ExpiredOffsets(
-        TopicInfo topic, LogRange log, @Nullable PartitionLog onDisk, Instant now) {
+        TopicInfo topic, LeaderLog log, @Nullable PartitionLog onDisk, Instant now) {
 
     /**
      * Returns the first offset between the log start and {@code localStart} that is not known to have expired.
@@ -74,10 +60,14 @@ public record ExpiredOffsets(
                 .orElse(Long.MAX_VALUE);
     }
 
+    /** A leader has forgotten the epochs of the offsets that it has deleted, so for those we have to go by the rows. */
     private Predicate<SegmentRecord> isInLog(Collection<SegmentRecord> rows, Collection<SegmentRecord> more) {
-        return LeaderLog.seemsAbandoned(
-                        Stream.concat(rows.stream(), more.stream()), Map.of(log.leaderEpoch(), log.start()))
-                .negate();
+        Predicate<SegmentRecord> seemsAbandoned =
+                LeaderLog.seemsAbandoned(Stream.concat(rows.stream(), more.stream()), Map.of());
+        return row -> switch (log.membershipOf(row)) {
+            case EXPIRED, WHOLE -> log.contains(row) || !seemsAbandoned.test(row);
+            case CUT, ABANDONED, AHEAD -> false;
+        };
     }
 
     /** Whether the log reaches {@code retention.bytes}, so that retention would delete everything before its start. */
@@ -140,48 +130,5 @@ public record ExpiredOffsets(
             }
         }
         return next;
-    }
-
-    /** Removes the expired offsets from gaps, and returns what remains. Every finished row counts as readable. */
-    public static List<Coverage.Gap> leaveOut(
-            List<Coverage.Gap> gaps, Brokers brokers, CatalogueListing listing, Instant now) {
-        Set<TopicPartition> partitions = gaps.stream()
-                .filter(gap -> gap.position() == Coverage.Position.AT_AN_END)
-                .map(gap -> gap.partition().topicPartition())
-                .collect(Collectors.toSet());
-        Map<TopicPartition, LogRange> logs = brokers.logRanges(partitions);
-        Map<TopicIdPartition, PartitionLog> onDisk = Answer.onlyKnown(
-                brokers.logs(partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet())));
-        List<Coverage.Gap> left = new ArrayList<>();
-        for (Coverage.Gap gap : gaps) {
-            TopicIdPartition id = gap.partition();
-            PartitionLog disk = onDisk.get(id);
-            LogRange log = logs.get(id.topicPartition());
-            long start = gap.start();
-            if (disk != null && log != null && gap.position() != Coverage.Position.LOCAL && start <= log.start()) {
-                PartitionKey key = KafkaMapping.key(brokers.clusterId(), id);
-                start = new ExpiredOffsets(disk.topic(), log, disk, now).firstRetained(listing, key, gap.end());
-            }
-            if (start < gap.end()) {
-                left.add(new Coverage.Gap(id, start, gap.end(), gap.position()));
-            }
-        }
-        return left;
-    }
-
-    private long firstRetained(CatalogueListing listing, PartitionKey key, long localStart) {
-        List<SegmentRecord> rows = new ArrayList<>();
-        try {
-            for (Kept kept : Kept.values()) {
-                listing.segments(key, kept).forEach(rows::add);
-            }
-        } catch (StoreException.Corrupt damaged) {
-            // Corrupt rows cannot prove that anything has expired, so the gap stays and is reported.
-            return log.start();
-        }
-        List<SegmentRecord> finished = rows.stream()
-                .filter(row -> row.state() == COPY_SEGMENT_FINISHED)
-                .toList();
-        return firstRetained(rows, finished, localStart);
     }
 }

@@ -1,19 +1,21 @@
 package dev.shelfmark.tool.support.log;
 
 import com.google.common.collect.Maps;
+import com.google.common.collect.Range;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentRecord.EpochRange;
 import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.Leaders;
 import dev.shelfmark.tool.support.kafka.OffsetKind;
-import dev.shelfmark.tool.support.kafka.TolerantLeaders;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
-import java.util.function.IntToLongFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
@@ -30,6 +32,20 @@ import org.apache.kafka.common.TopicPartition;
  * @param epochEnds the offset after the last record of each leader epoch, up to the current one
  */
 public record LeaderLog(TopicPartition partition, long start, long epochsFrom, NavigableMap<Integer, Long> epochEnds) {
+
+    /** How much of a segment belongs to a log. Only its records from the log start offset on count. */
+    public enum Membership {
+        /** The segment ends before the log starts. */
+        EXPIRED,
+        /** All its records are the log's, as far as the leader knows their epochs. */
+        WHOLE,
+        /** An unclean election has removed some of its records. Brokers still read the others through its row. */
+        CUT,
+        /** The log has none of its records, and never will have, because their epochs have ended. */
+        ABANDONED,
+        /** It ends after the leader's last record. It was written after the leader has answered, or by other brokers. */
+        AHEAD
+    }
 
     /** Completes "cannot" in the error about an unknown log, and is followed by the partition. */
     public static final String ACTION = "read the leader epochs of";
@@ -63,39 +79,77 @@ public record LeaderLog(TopicPartition partition, long start, long epochsFrom, N
         return Objects.requireNonNull(ask(leaders, Set.of(partition)).get(partition));
     }
 
-    /** Like {@link #ask(Leaders, Set)}, but leaves out deleted topics, and fails if any other log is unknown. */
+    /** Like {@link #ask(Leaders, Set)}, but returns only the {@linkplain Leaders#usable usable} logs. */
     public static Map<TopicPartition, LeaderLog> require(Leaders leaders, Set<TopicPartition> partitions) {
-        return Answer.required(ACTION, ask(leaders, partitions));
+        return leaders.usable(ACTION, ask(leaders, partitions));
+    }
+
+    /** Says how much of a segment belongs to this log. */
+    public Membership membershipOf(SegmentRecord segment) {
+        if (segment.endOffset() < start) {
+            return Membership.EXPIRED;
+        }
+        boolean isWhole = segment.epochRanges().stream()
+                .filter(range -> range.endExclusive() > start)
+                .allMatch(range ->
+                        mayHave(range.epoch(), Math.max(start, range.start())) && mayHave(range.epoch(), range.end()));
+        if (isWhole) {
+            return Membership.WHOLE;
+        }
+        if (predates(segment.leaderEpochs().lastEpoch(), segment.endOffset())) {
+            return Membership.AHEAD;
+        }
+        return offsetsIn(segment).isEmpty() ? Membership.ABANDONED : Membership.CUT;
+    }
+
+    /** Tells an operator why the log lacks some or all records of a segment that has not expired. */
+    public String whyNotWhole(SegmentRecord segment) {
+        int lastEpoch = segment.leaderEpochs().lastEpoch();
+        if (lastEpoch < firstEpoch().orElse(0)) {
+            return "the segment's last leader epoch is " + lastEpoch + ", but the log begins with epoch "
+                    + epochEnds.firstKey();
+        }
+        if (predates(lastEpoch, segment.endOffset())) {
+            return segment.endOffset() >= end()
+                    ? "the segment ends at offset " + segment.endOffset() + ", but the log ends before offset " + end()
+                    : "the segment's last leader epoch is " + lastEpoch + ", but the leader is in epoch "
+                            + epochEnds.lastKey();
+        }
+        String what = offsetsIn(segment).isEmpty() ? "the segment" : "the end of the segment";
+        int epoch = segment.epochRanges().stream()
+                .filter(range -> range.endExclusive() > start && !mayHave(range.epoch(), range.end()))
+                .mapToInt(EpochRange::epoch)
+                .findFirst()
+                .orElse(lastEpoch);
+        String how = startOf(epoch) < endOf(epoch)
+                ? "ended leader epoch " + epoch + " before offset " + endOf(epoch)
+                : "removed leader epoch " + epoch + " from the log";
+        return what + " is abandoned, because an unclean election or a restore of older disks has " + how;
     }
 
     /**
-     * Returns {@link #endOf} for each partition. Fails if a log is unknown, unless its topic was deleted or the leaders
-     * are tolerant, in which case its epochs never end.
+     * Returns the offsets at which a segment holds the log's records, in ascending order. For example, if epoch 0 ends at
+     * 250, then its segment from 200 to 299 holds 200 to 249, and cannot stand in for the log's 250 to 299.
      */
-    public static Function<TopicPartition, IntToLongFunction> endsOf(Leaders leaders, Set<TopicPartition> partitions) {
-        Map<TopicPartition, LeaderLog> logs = leaders instanceof TolerantLeaders
-                ? Answer.onlyKnown(ask(leaders, partitions))
-                : require(leaders, partitions);
-        return partition -> logs.containsKey(partition) ? logs.get(partition)::endOf : epoch -> Long.MAX_VALUE;
-    }
-
-    /**
-     * Returns the offsets, epochs and state of a segment's part that no unclean election has abandoned, if there is one.
-     * For example, if epoch 0 ends at 250, then its segment from 200 to 299 cannot stand in for the log's 250 to 299.
-     */
-    public static Stream<SegmentRecord> beforeCut(SegmentRecord segment, IntToLongFunction endOf) {
-        for (SegmentRecord.EpochRange range : segment.epochRanges()) {
-            long last = Math.max(range.start(), endOf.applyAsLong(range.epoch())) - 1;
-            if (last < segment.startOffset()) {
-                return Stream.empty();
-            } else if (last < range.end()) {
-                return Stream.of(
-                        SegmentRecord.builder(segment.segmentId(), segment.startOffset(), last, segment.leaderEpochs())
-                                .state(segment.state())
-                                .build());
+    public List<Range<Long>> offsetsIn(SegmentRecord segment) {
+        List<Range<Long>> held = new ArrayList<>();
+        for (EpochRange range : segment.epochRanges()) {
+            long first = Math.max(range.start(), startOf(range.epoch()));
+            long end = Math.min(range.endExclusive(), endOf(range.epoch()));
+            if (first < end) {
+                held.add(Range.closedOpen(
+                        first == range.start() ? Math.max(start, firstOffsetOf(segment, range)) : first, end));
             }
         }
-        return Stream.of(segment);
+        return held;
+    }
+
+    /**
+     * Returns where one of a segment's epochs begins, and lets the first one begin with the segment. That epoch begins
+     * later if records were deleted before the upload, which is no gap.
+     */
+    static long firstOffsetOf(SegmentRecord segment, EpochRange range) {
+        return range.start() <= segment.leaderEpochs().startOffset(0) ? segment.startOffset() : range.start();
     }
 
     /** Whether a record may have been written after the leader has answered, so that it has to be asked again. */
@@ -103,8 +157,21 @@ public record LeaderLog(TopicPartition partition, long start, long epochsFrom, N
         return epoch > epochEnds.lastKey() || (epoch == epochEnds.lastKey() && offset >= end());
     }
 
-    private long end() {
+    /** Returns the offset after the leader's last record. */
+    public long end() {
         return epochEnds.lastEntry().getValue();
+    }
+
+    /** Returns the epoch of the log start offset; empty if the leader's epochs begin later. */
+    public OptionalInt firstEpoch() {
+        return epochsFrom > start ? OptionalInt.empty() : OptionalInt.of(epochEnds.firstKey());
+    }
+
+    /** Returns where each epoch starts, as far as the leader knows. An empty epoch starts where the next one does. */
+    NavigableMap<Integer, Long> epochStarts() {
+        NavigableMap<Integer, Long> starts = new TreeMap<>();
+        epochEnds.keySet().forEach(epoch -> starts.put(epoch, Math.max(epochsFrom, startOf(epoch))));
+        return starts;
     }
 
     /** Returns the first offset that may have this epoch. */
@@ -119,24 +186,14 @@ public record LeaderLog(TopicPartition partition, long start, long epochsFrom, N
         return end == null ? start : Math.max(start, end.getValue());
     }
 
-    /** Whether an epoch ends earlier than expected. A leader knows nothing about the epochs after its own. */
-    public boolean endsBefore(int epoch, long offset) {
-        return epoch <= epochEnds.lastKey() && endOf(epoch) < offset;
-    }
-
     /** Whether the log's record at this offset has this epoch, or the leader does not know its epoch. */
     public boolean mayHave(int epoch, long offset) {
         return startOf(epoch) <= offset && offset < endOf(epoch);
     }
 
-    /** Whether a segment has not expired, and is known to have none but the log's records from the log start offset on. */
+    /** Whether a segment belongs to the log as a whole, and the leader knows the epochs of all its records. */
     public boolean contains(SegmentRecord segment) {
-        return segment.endOffset() >= start
-                && Math.max(start, segment.startOffset()) >= epochsFrom
-                && segment.epochRanges().stream()
-                        .filter(range -> range.endExclusive() > start)
-                        .allMatch(range -> Math.max(start, range.start()) >= endOf(range.epoch() - 1)
-                                && range.endExclusive() <= endOf(range.epoch()));
+        return Math.max(start, segment.startOffset()) >= epochsFrom && membershipOf(segment) == Membership.WHOLE;
     }
 
     /**

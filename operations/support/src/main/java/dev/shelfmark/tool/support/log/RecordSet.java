@@ -22,14 +22,10 @@ public final class RecordSet {
 
     /** Whether the set has every record of a segment, from the log start offset on. */
     public boolean covers(SegmentRecord segment, long logStart) {
-        return segment.epochRanges().stream().allMatch(range -> covers(range, logStart, range.endExclusive()));
-    }
-
-    /** Whether the set has those records of a range that lie from one offset up to, but without, another. */
-    public boolean covers(EpochRange range, long from, long to) {
-        long first = Math.max(from, range.start());
-        long end = Math.min(to, range.endExclusive());
-        return first >= end || held(range).encloses(Range.closedOpen(first, end));
+        return segment.epochRanges().stream()
+                .filter(range -> range.endExclusive() > logStart)
+                .allMatch(range -> held(range)
+                        .encloses(Range.closedOpen(Math.max(logStart, range.start()), range.endExclusive())));
     }
 
     /** Whether the set has any record of a segment. */

@@ -77,6 +77,8 @@ public final class MemoryBrokers implements Brokers {
     public final Map<TopicIdPartition, Long> localStarts = new HashMap<>();
     public final Map<TopicPartition, Long> latestTiered = new HashMap<>();
     public final Map<TopicPartition, LogRange> logRanges = new HashMap<>();
+    /** The leader epoch with which a log begins, unless {@link #logRanges} names another. */
+    public int firstEpoch;
     /** For partitions of topics: the first offset that is as new as each time; the last entry is the end. */
     public final Map<TopicPartition, NavigableMap<Long, Long>> offsets = new HashMap<>();
 
@@ -461,7 +463,7 @@ public final class MemoryBrokers implements Brokers {
     }
 
     private LogRange rangeOf(TopicPartition partition) {
-        return logRanges.getOrDefault(partition, new LogRange(0, 0, Long.MAX_VALUE));
+        return logRanges.getOrDefault(partition, new LogRange(0, firstEpoch, Long.MAX_VALUE));
     }
 
     private Optional<PartitionLog> logOf(TopicPartition partition) {
@@ -507,7 +509,7 @@ public final class MemoryBrokers implements Brokers {
         return replicaSizes;
     }
 
-    /** The offset after the last record of each leader epoch that has ended, in all partitions. The next epoch never ends. */
+    /** The offset after the last record of each leader epoch that has ended, in all partitions. The next epoch ends with the log. */
     public final Map<Integer, Long> epochEnds = new HashMap<>();
 
     /** How often the leaders were asked for their epochs. */
@@ -523,15 +525,24 @@ public final class MemoryBrokers implements Brokers {
         onEpochEnds.run();
         timesOut(firstEpochs.keySet(), OffsetKind.START);
         return Maps.toMap(firstEpochs.keySet(), partition -> {
-            if (topics.values().stream().noneMatch(topic -> topic.name().equals(partition.topic()))) {
+            if (!exists(partition)) {
                 return Unknown.DELETED.answer();
             }
             NavigableMap<Integer, Long> ends = new TreeMap<>(epochEnds);
             ends.put(
                     Math.max(rangeOf(partition).leaderEpoch(), ends.isEmpty() ? 0 : ends.lastKey() + 1),
-                    Long.MAX_VALUE);
+                    rangeOf(partition).end());
+            // A leader forgets the epochs before that of its log's start.
+            ends.headMap(Math.min(ends.lastKey(), rangeOf(partition).leaderEpoch()))
+                    .clear();
             return answer(partition, OffsetKind.START).map(start -> ends);
         });
+    }
+
+    private boolean exists(TopicPartition partition) {
+        return topics.values().stream().anyMatch(topic -> topic.name().equals(partition.topic()))
+                || localStarts.keySet().stream()
+                        .anyMatch(id -> id.topicPartition().equals(partition));
     }
 
     /** The offset of the first record with each timestamp. */

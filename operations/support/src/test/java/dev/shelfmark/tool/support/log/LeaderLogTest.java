@@ -14,8 +14,10 @@ import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.KafkaBrokers;
 import dev.shelfmark.tool.support.kafka.KafkaConnection;
 import dev.shelfmark.tool.support.kafka.LogHistory;
+import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import dev.shelfmark.tool.support.kafka.TolerantLeaders;
 import dev.shelfmark.tool.support.kafka.Unknown.Cause;
+import dev.shelfmark.tool.support.log.LeaderLog.Membership;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,10 +28,13 @@ import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AutoClose;
@@ -87,10 +92,82 @@ final class LeaderLogTest {
             assertThat(history.segments().stream().filter(history::isLive))
                     .as("%s", log)
                     .allMatch(segment -> log.mayHave(segment.leaderEpochs().lastEpoch(), segment.endOffset()))
-                    .noneMatch(segment -> log.endsBefore(segment.leaderEpochs().lastEpoch(), segment.endOffset() + 1));
+                    .allMatch(segment -> log.membershipOf(segment) == Membership.WHOLE);
         });
 
         assertThat(histories.values()).filteredOn(LogHistory::isLate).hasSizeGreaterThan(HISTORIES / 10);
+    }
+
+    @Test
+    void aSegmentIsCutOrAbandonedByTheRecordsThatTheLogStillHas() {
+        Map<TopicPartition, LogHistory> histories = LogHistory.putInto(broker, "orders", HISTORIES, false);
+        Multiset<Membership> seen = HashMultiset.create();
+
+        LeaderLog.require(brokers, histories.keySet()).forEach((partition, log) -> {
+            LogHistory history = Objects.requireNonNull(histories.get(partition));
+            for (SegmentRecord segment : history.segments()) {
+                Membership ifNotLive =
+                        heldBy(segment, history).findAny().isPresent() ? Membership.CUT : Membership.ABANDONED;
+                Membership ifRetained = history.isLive(segment) ? Membership.WHOLE : ifNotLive;
+                assertThat(log.membershipOf(segment))
+                        .as("%s in %s", segment, log)
+                        .isEqualTo(segment.endOffset() < history.start() ? Membership.EXPIRED : ifRetained);
+                seen.add(log.membershipOf(segment));
+            }
+        });
+
+        assertThat(List.of(seen.count(Membership.CUT), seen.count(Membership.ABANDONED)))
+                .allMatch(count -> count > HISTORIES / 10);
+    }
+
+    /** A third of the segments are lost, and the leader counts its whole log as tiered. */
+    @Test
+    void theGapsAreExactlyTheRecordsThatNoSegmentHoldsInTheirEpoch() {
+        Map<TopicPartition, LogHistory> histories = LogHistory.putInto(broker, "orders", HISTORIES, false);
+        Set<TopicPartition> withHiddenGap = new HashSet<>();
+
+        LeaderLog.require(brokers, histories.keySet()).forEach((partition, log) -> {
+            LogHistory history = Objects.requireNonNull(histories.get(partition));
+            SplittableRandom random = new SplittableRandom(partition.partition());
+            List<SegmentRecord> left = history.segments().stream()
+                    .filter(segment -> random.nextInt(3) > 0)
+                    .toList();
+            Set<Long> held = left.stream()
+                    .flatMapToLong(segment -> heldBy(segment, history))
+                    .boxed()
+                    .collect(Collectors.toSet());
+
+            List<Gap> gaps = new GapFinder(new TopicIdPartition(Uuid.ONE_UUID, partition), List.of())
+                    .inLog(log, new TieredOffsets(log.end(), log.end() - 1), Map.of(), left);
+
+            List<Long> missing = new ArrayList<>();
+            for (Gap gap : gaps) {
+                assertThat(gap.isPassed()).as("%s in %s", gap, log).isEqualTo(held.contains(gap.end()));
+                assertThat(gap.beginsLog()).as("%s in %s", gap, log).isEqualTo(gap.start() == history.start());
+                TreeMap<Long, Integer> epochs = new TreeMap<>();
+                gap.epochs().forEach((epoch, first) -> epochs.put(first, epoch));
+                LongStream.range(gap.start(), gap.end())
+                        .filter(offset -> history.has(epochs.floorEntry(offset).getValue(), offset))
+                        .forEach(missing::add);
+            }
+            assertThat(Gap.count(gaps)).as("%s in %s", gaps, log).isEqualTo(missing.size());
+            assertThat(missing)
+                    .as("%s", log)
+                    .isEqualTo(LongStream.range(history.start(), log.end())
+                            .filter(offset -> !held.contains(offset))
+                            .boxed()
+                            .toList());
+            if (missing.stream().anyMatch(offsetsOf(left.stream(), 0)::contains)) {
+                withHiddenGap.add(partition);
+            }
+        });
+
+        assertThat(withHiddenGap).hasSizeGreaterThan(HISTORIES / 10);
+    }
+
+    private static LongStream heldBy(SegmentRecord segment, LogHistory history) {
+        return LongStream.rangeClosed(segment.startOffset(), segment.endOffset())
+                .filter(offset -> history.has(history.epochIn(segment, offset), offset));
     }
 
     @Test
