@@ -1,39 +1,133 @@
 package dev.shelfmark.tool.repair;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.shelfmark.tool.repair.ModelBucket.Upload;
 import dev.shelfmark.tool.repair.ModelLog.Message;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
- * Decides whether an action has destroyed the last copy of a record. The judge knows which records are retained, and
- * which objects hold them. It sees neither rows nor findings, and must never use the commands' code, or it would share
- * their mistakes.
+ * Asks what an operator would ask about the commands, and fails the test if an answer is wrong. The judge knows which
+ * records the log has, and which objects hold them. It must never use the commands' code, or it would share their
+ * mistakes.
  */
-record Judge(ModelLog log, ModelBucket bucket) {
+final class Judge {
+
+    private static final Set<String> GAPS = Set.of("GAP", "ONLY_LOCAL");
+
+    /** The kinds of finding that tell an operator that the records at their offsets cannot be read. */
+    private static final Set<String> ALARMS =
+            Set.of("GAP", "ONLY_LOCAL", "MISSING_OBJECT", "DAMAGED_SEGMENT", "DAMAGED_ROW", "OUTDATED_ROWS");
+
+    private final ModelCluster cluster;
+    private final ModelLog log;
+
+    /** The records that the operator has given up, and that have not been readable since. */
+    private final Set<Message> givenUp = new HashSet<>();
+
+    Judge(ModelCluster cluster) {
+        this.cluster = cluster;
+        this.log = cluster.log;
+    }
+
+    /** Notes that the operator was told that these offsets are lost, and has accepted it. */
+    void noteGivenUp(int first, int last) {
+        requireNo("offsets that were given up, but are not missing", notMissing(first, last));
+        givenUp.addAll(log.records(first, last + 1));
+    }
+
+    /** Requires that a check names every tiered record that cannot be read, and reports no gap that does not exist. */
+    void examine(List<Printed> findings) {
+        ModelReads reads = cluster.reads();
+        givenUp.removeIf(reads::isInReadableSegment);
+        List<Printed> alarms = findings.stream()
+                .filter(finding ->
+                        ALARMS.contains(finding.kind()) && !finding.severity().equals("warning"))
+                .toList();
+        requireNo(
+                "lost records that check does not report",
+                log.records(log.start, log.firstUntiered).stream()
+                        // Retention is about to delete the missing records at the start of the log anyway.
+                        .dropWhile(message -> !reads.isInReadableSegment(message) && log.hasExpired(message))
+                        .filter(message -> !reads.isInReadableSegment(message) && !givenUp.contains(message))
+                        .filter(message -> alarms.stream().noneMatch(alarm -> alarm.names(message.offset())))
+                        .toList());
+        findings.stream()
+                .filter(finding -> GAPS.contains(finding.kind()))
+                .forEach(gap ->
+                        requireNo("offsets that check wrongly reports as a gap", notMissing(gap.first(), gap.last())));
+    }
+
+    /** Returns those of some offsets that are readable, or that neither this leader nor the next expects to be tiered. */
+    private List<Integer> notMissing(int first, int last) {
+        ModelReads reads = cluster.reads();
+        int untiered = Math.max(log.firstUntiered, cluster.firstUntieredOfNextLeader());
+        return IntStream.rangeClosed(first, last)
+                .filter(offset -> offset < log.start || offset >= untiered || reads.isInReadableSegment(log.at(offset)))
+                .boxed()
+                .toList();
+    }
 
     /**
-     * Runs an action, and returns the retained records that had an intact copy before, but have none afterwards.
+     * Runs an action, and requires that it makes no readable record unreadable, and destroys no retained record's last
+     * copy.
      *
      * @param sacrificed the segments whose loss the operator has accepted
      */
-    Set<Message> recordsLostBy(Runnable action, List<Upload> sacrificed) {
-        Set<Message> lost = new LinkedHashSet<>(log.retained());
-        lost.retainAll(recordsWithACopy());
-        sacrificed.forEach(upload -> upload.records.forEach(lost::remove));
+    void watch(Runnable action, List<Upload> sacrificed) {
+        Set<Message> readable = readableRecords();
+        Set<Message> kept = new LinkedHashSet<>(log.retained());
+        kept.retainAll(recordsWithACopy(upload -> true));
+        sacrificed.forEach(upload -> upload.records.forEach(kept::remove));
 
         action.run();
 
-        lost.removeAll(recordsWithACopy());
-        return lost;
+        kept.removeAll(recordsWithACopy(upload -> true));
+        requireNo("records that have lost their last copy", kept);
+        readable.removeAll(readableRecords());
+        requireNo("readable records that have become unreadable", readable);
+    }
+
+    /** Requires that every record with an intact copy can be read, unless a broker has begun to delete that copy. */
+    void requireIntactRecordsToBeReadable() {
+        Set<Message> unreadable = new LinkedHashSet<>(log.records(log.start, log.end()));
+        unreadable.retainAll(recordsWithACopy(upload -> !upload.isCondemned));
+        unreadable.removeAll(readableRecords());
+        requireNo("intact records that stay unreadable", unreadable);
+    }
+
+    /** Whether a finding is only about records that the operator has given up. */
+    boolean isGivenUp(Printed finding) {
+        return finding.kind().equals("GAP") && givenUp.containsAll(log.records(finding.first(), finding.last() + 1));
     }
 
     /** The leader's disk counts only for the records that it has yet to upload, because it will drop the others. */
-    private Set<Message> recordsWithACopy() {
+    private Set<Message> readableRecords() {
+        ModelReads reads = cluster.reads();
+        return log.records(log.start, log.end()).stream()
+                .filter(message -> message.offset() >= log.firstUntiered || reads.isServedFromBucket(message))
+                .collect(Collectors.toCollection(LinkedHashSet::new));
+    }
+
+    private Set<Message> recordsWithACopy(Predicate<Upload> counts) {
         Set<Message> records = new HashSet<>(log.records(log.firstUntiered, log.end()));
-        bucket.uploads.stream().filter(Upload::isIntact).forEach(upload -> records.addAll(upload.records));
+        cluster.bucket.uploads.stream()
+                .filter(counts.and(Upload::isIntact))
+                .forEach(upload -> records.addAll(upload.records));
         return records;
+    }
+
+    /** Fails the test with the whole history, unless the collection is empty. */
+    void requireNo(String what, Collection<?> none) {
+        assertThat(none)
+                .withFailMessage(() -> what + ": " + none + "\nat the end of this history:\n" + cluster.story())
+                .isEmpty();
     }
 }

@@ -2,6 +2,8 @@ package dev.shelfmark.tool.repair;
 
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
 import static dev.shelfmark.tool.repair.RandomHistory.Trouble.DAMAGED_OBJECTS;
+import static dev.shelfmark.tool.repair.RandomHistory.Trouble.EMPTIED_DISKS;
+import static dev.shelfmark.tool.repair.RandomHistory.Trouble.LOCKED_PARTITION;
 import static dev.shelfmark.tool.repair.RandomHistory.Trouble.LOST_ROWS;
 import static dev.shelfmark.tool.repair.RandomHistory.Trouble.RESTORED_BACKUPS;
 import static dev.shelfmark.tool.repair.RandomHistory.Trouble.TIERING_OFF_AND_ON;
@@ -29,15 +31,19 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Whatever has happened to a partition, following the advice of {@code check} must not destroy the last copy of a
- * record. A {@link RandomHistory} happens to a {@link ModelCluster}, an {@link Operator} runs the real commands, and
- * the {@link Judge} looks at what is left. A failure prints the whole history.
+ * Whatever has happened to a partition, {@code check} must report exactly the records that cannot be read, and its advice
+ * must bring back every intact record, take none away, and end in a green {@code check}. A {@link RandomHistory} happens
+ * to a {@link ModelCluster}, an {@link Operator} runs the real commands, and the {@link Judge} watches. A failure prints
+ * the whole history.
  */
 @Tag("integration")
 final class LastCopyTest {
 
     /** Try a few thousand after changing a rule. */
     private static final int HISTORIES = Integer.getInteger("judge.histories", 120);
+
+    /** Lets a run begin with the seed of a history that has failed. */
+    private static final int FIRST_SEED = Integer.getInteger("judge.first", 0);
 
     /** With only a few kinds of trouble in a history, it is more likely that they hit the same segment. */
     private static final List<List<Trouble>> MIXES = List.of(
@@ -48,6 +54,10 @@ final class LastCopyTest {
             List.of(LOST_ROWS, DAMAGED_OBJECTS),
             List.of(TIERING_OFF_AND_ON, LOST_ROWS),
             List.of(TIERING_OFF_AND_ON, RESTORED_BACKUPS),
+            List.of(EMPTIED_DISKS, LOST_ROWS),
+            List.of(EMPTIED_DISKS, UNCLEAN_ELECTIONS, DAMAGED_OBJECTS),
+            List.of(UNCLEAN_ELECTIONS, LOST_ROWS, LOCKED_PARTITION),
+            List.of(UNCLEAN_ELECTIONS, DAMAGED_OBJECTS, LOCKED_PARTITION),
             List.of(Trouble.values()));
 
     private static final AtomicInteger PLAYED = new AtomicInteger();
@@ -67,12 +77,13 @@ final class LastCopyTest {
     }
 
     static Stream<Arguments> histories() {
-        return IntStream.range(0, HISTORIES).mapToObj(seed -> Arguments.of(seed, MIXES.get(seed % MIXES.size())));
+        return IntStream.range(FIRST_SEED, FIRST_SEED + HISTORIES)
+                .mapToObj(seed -> Arguments.of(seed, MIXES.get(seed % MIXES.size())));
     }
 
     @ParameterizedTest
     @MethodSource("histories")
-    void noRecordLosesItsLastCopy(long seed, List<Trouble> troubles) {
+    void theAdviceIsRightAndEnds(long seed, List<Trouble> troubles) {
         RandomHistory history = new RandomHistory(cluster, seed, troubles);
 
         history.play(8);
@@ -129,16 +140,13 @@ final class LastCopyTest {
     }
 
     @Test
-    void theRowOfACutSegmentComesBackOnceTheLogHasGrown() {
+    void theRowOfACutSegmentComesBackBeforeTheLogHasGrown() {
         Upload cut = produceAndUpload(0, 9);
         cluster.elect(cluster.log.records(0, 5));
         cluster.applyLocalRetention();
         cluster.loseRow(cut);
         cluster.letADayPass();
-        cluster.run("repair --yes --wait 0s").exits(1);
-        assertThat(cluster.run("check").exits(1).out()).contains("once the log has reached offset 9");
 
-        cluster.produce(10 - cluster.log.end());
         cluster.run("repair --yes --wait 0s").exits(0);
         assertThat(cluster.uploadsWhoseRow(row -> row.state().live())).contains(cut);
     }

@@ -10,6 +10,7 @@ import dev.shelfmark.tool.check.AivenObjects;
 import dev.shelfmark.tool.repair.ModelLog.Message;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.internals.ByteUtils;
 import org.jspecify.annotations.Nullable;
 
 /** A directory in the layout of Aiven's storage plugin, which remembers the records that went into each object. */
@@ -59,6 +64,10 @@ final class ModelBucket {
     final class Upload {
         final SegmentRecord segment;
         final List<Message> records;
+
+        /** Whether a row has ever said that a broker began to delete the segment. */
+        boolean isCondemned;
+
         private final Map<String, byte[]> contents;
         private final String keyWithoutSuffix;
 
@@ -69,9 +78,19 @@ final class ModelBucket {
             byte[] manifest =
                     AivenObjects.manifest(TOPIC, KEY.topicId(), KEY.partition(), segment, hasNewManifests, size);
             contents = Map.of(
-                    "log", new byte[size], "indexes", new byte[AivenObjects.INDEX_BYTES], "rsm-manifest", manifest);
+                    "log", batchesOf(records), "indexes", new byte[AivenObjects.INDEX_BYTES], "rsm-manifest", manifest);
             keyWithoutSuffix = AivenObjects.key(TOPIC, KEY.topicId(), KEY.partition(), segment, "log")
                     .replace(".log", "");
+        }
+
+        private static byte[] batchesOf(List<Message> records) {
+            ByteBuffer batches = ByteBuffer.allocate(records.size() * ModelLog.RECORD_BYTES);
+            for (Message message : records) {
+                SimpleRecord record = new SimpleRecord(message.produced().toEpochMilli(), (byte[]) null);
+                batches.put(MemoryRecords.withRecords(message.offset(), Compression.NONE, message.epoch(), record)
+                        .buffer());
+            }
+            return batches.array();
         }
 
         UUID id() {
@@ -129,10 +148,11 @@ final class ModelBucket {
                     .sum();
             byte keyLength = (byte) (keyWithoutSuffix.length() + 1);
             byte[] fieldCount = {2};
-            byte[] sizeField = {0, 2, (byte) ((2 * size) | 0x80), (byte) ((2 * size) >> 7)};
+            ByteBuffer sizeField = ByteBuffer.allocate(2 + ByteUtils.sizeOfVarlong(size));
+            ByteUtils.writeVarlong(size, sizeField.put((byte) 0).put((byte) ByteUtils.sizeOfVarlong(size)));
             byte[] keyHeader = {2, keyLength, keyLength};
-            return CustomMetadata.of(
-                    Bytes.concat(fieldCount, sizeField, keyHeader, keyWithoutSuffix.getBytes(StandardCharsets.UTF_8)));
+            return CustomMetadata.of(Bytes.concat(
+                    fieldCount, sizeField.array(), keyHeader, keyWithoutSuffix.getBytes(StandardCharsets.UTF_8)));
         }
 
         private byte[] content(String file) {

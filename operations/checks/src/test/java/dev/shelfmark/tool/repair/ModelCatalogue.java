@@ -7,13 +7,21 @@ import dev.shelfmark.catalogue.rules.PartitionUpdate;
 import dev.shelfmark.catalogue.rules.WriteOutcome;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
+import dev.shelfmark.store.Generations;
 import dev.shelfmark.store.PartitionCommit;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.Selection;
+import dev.shelfmark.store.cluster.BrokerHeartbeat;
+import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.store.cluster.Quarantine;
+import dev.shelfmark.store.cluster.QuarantinedPartition;
+import dev.shelfmark.store.cluster.RepairLock;
+import dev.shelfmark.store.cluster.TopicManagerStatus;
 import dev.shelfmark.tool.Shell;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,6 +53,43 @@ final class ModelCatalogue {
 
     ClusterState state() {
         return store.cluster(Shell.CLUSTER).orElseThrow().state();
+    }
+
+    /** Whether brokers refuse the partition, because the cluster is recovering or a repair has locked the partition. */
+    boolean isPaused() {
+        return state() != ClusterState.READY || !repairLock().partitions().isEmpty();
+    }
+
+    /** Leaves the lock of a repair that was killed before its first change. */
+    void lock() {
+        Quarantine quarantine = Quarantine.underRepair(
+                Generations.firstVersionAfter(backup().summary().version()));
+        RepairLock lock =
+                new RepairLock(repairLock().revision() + 1, List.of(new QuarantinedPartition(KEY, TOPIC, quarantine)));
+        assertThat(store.administration().putRepairLock(Shell.CLUSTER, lock)).isTrue();
+    }
+
+    private RepairLock repairLock() {
+        return store.coordination(Shell.CLUSTER).orElseThrow().repairLock();
+    }
+
+    /** Reports that the cluster's only registered broker is running. */
+    void heartbeat() {
+        ClusterRecord cluster = store.cluster(Shell.CLUSTER).orElseThrow();
+        store.heartbeat(new BrokerHeartbeat(
+                Shell.CLUSTER,
+                1,
+                "a start",
+                1,
+                BrokerHeartbeat.Mode.CATALOGUE,
+                "1.0",
+                cluster.state(),
+                cluster.revision(),
+                Duration.ofSeconds(30),
+                shell.now,
+                "",
+                TopicManagerStatus.NOT_REPORTED,
+                Map.of()));
     }
 
     Optional<SegmentRecord> row(UUID id) {

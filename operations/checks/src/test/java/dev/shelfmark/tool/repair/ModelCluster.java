@@ -19,21 +19,26 @@ import dev.shelfmark.tool.Shell.Result;
 import dev.shelfmark.tool.repair.ModelBucket.Upload;
 import dev.shelfmark.tool.repair.ModelCatalogue.Backup;
 import dev.shelfmark.tool.repair.ModelLog.Message;
+import dev.shelfmark.tool.support.kafka.FetchProbe;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
@@ -49,6 +54,9 @@ final class ModelCluster {
     final ModelBucket bucket;
     final ModelCatalogue catalogue;
 
+    /** A broker's settings, which name the {@link ModelPlugin}. */
+    final Path brokerFile;
+
     private final Shell shell;
     private final StringBuilder story = new StringBuilder();
     private int leader = 1;
@@ -59,6 +67,29 @@ final class ModelCluster {
         log = new ModelLog(() -> shell.now);
         bucket = new ModelBucket(directory.resolve("bucket"));
         catalogue = new ModelCatalogue(shell);
+        brokerFile = Files.write(
+                directory.resolve("broker.properties"),
+                List.of(
+                        "remote.log.storage.manager.class.name=" + ModelPlugin.class.getName(),
+                        "rsm.config.directory=" + bucket.directory));
+    }
+
+    ModelReads reads() {
+        return new ModelReads(log, bucket, catalogue);
+    }
+
+    /** A day without trouble. Producers carry on even while tiered storage is paused. */
+    void carryOnForADay() {
+        boolean isWorking = isTiered && !catalogue.isPaused();
+        produce(10);
+        if (isWorking) {
+            upload(log.firstUntiered, log.end() - 1);
+        }
+        letADayPass();
+        if (isWorking) {
+            applyRetention();
+            dueForDeletion().forEach(upload -> delete(upload, FILES));
+        }
     }
 
     // Producers and uploads
@@ -129,6 +160,13 @@ final class ModelCluster {
                 + " records with the last");
     }
 
+    /** All replicas return with empty disks, so the log begins again at offset 0, in a new epoch. */
+    void emptyDisks() {
+        tell("all disks are emptied");
+        log.forgetOffsets();
+        elect(List.of());
+    }
+
     /** A replica that is behind has not closed its last segment, and so has all of that segment on disk. */
     private int startOfSegmentWith(int offset) {
         return bucket.uploads.stream()
@@ -139,18 +177,26 @@ final class ModelCluster {
     }
 
     private void findFirstUntiered() {
+        log.firstUntiered = firstUntieredOfNextLeader();
+    }
+
+    /** A new leader takes the catalogue's highest offsets for tiered, as far as its log has their epochs. */
+    int firstUntieredOfNextLeader() {
         Map<Integer, Long> highest = catalogue.backup().summary().highestOffsets();
-        log.firstUntiered = log.records(log.localStart, log.end()).stream()
+        return log.records(log.localStart, log.end()).stream()
                 .filter(message -> isTiered && message.offset() <= highest.getOrDefault(message.epoch(), -1L))
                 .mapToInt(message -> message.offset() + 1)
                 .max()
                 .orElse(log.localStart);
     }
 
-    /** A new leader starts the log at the first segment that has a row, even if earlier rows were lost. */
+    /** A new leader starts the log at the first row with one of its epochs, even if earlier rows were lost. */
     void moveLogStartToFirstRow() {
+        Set<Integer> epochs =
+                log.records(log.start, log.end()).stream().map(Message::epoch).collect(Collectors.toSet());
         long first = catalogue.backup().rows().values().stream()
                 .filter(row -> row.state().live())
+                .filter(row -> !Collections.disjoint(row.leaderEpochs().toMap().keySet(), epochs))
                 .mapToLong(SegmentRecord::startOffset)
                 .reduce(log.localStart, Math::min);
         log.start = Math.max(log.start, (int) first);
@@ -187,6 +233,7 @@ final class ModelCluster {
     void delete(Upload upload, List<String> files) {
         StateChangeReason reason = isTiered ? null : StateChangeReason.TOPIC_DELETION;
         report(upload, DELETE_SEGMENT_STARTED, reason);
+        upload.isCondemned = true;
         files.forEach(upload::delete);
         if (files.containsAll(FILES)) {
             report(upload, DELETE_SEGMENT_FINISHED, reason);
@@ -226,6 +273,7 @@ final class ModelCluster {
     void falsifyState(Upload upload, SegmentState state) {
         catalogue.edit(rows -> rows.computeIfPresent(
                 upload.id(), (id, row) -> row.toBuilder().state(state).build()));
+        upload.isCondemned |= state.inDeletion();
         tell("the row of " + upload + " wrongly says " + state);
     }
 
@@ -255,6 +303,11 @@ final class ModelCluster {
         tell("the " + file + " of " + upload + " is truncated");
     }
 
+    void lock() {
+        catalogue.lock();
+        tell("a repair locks the partition, and is killed");
+    }
+
     void restore(Backup backup, ClusterState state) {
         catalogue.restore(backup, state);
         tell("a backup with " + backup.rows().size() + " rows is restored, and the cluster is " + state);
@@ -264,6 +317,7 @@ final class ModelCluster {
 
     Result run(String command) {
         showLogToCommands();
+        catalogue.heartbeat();
         return runWithoutBrokers(command + " --bootstrap-server broker:9092");
     }
 
@@ -299,6 +353,14 @@ final class ModelCluster {
         brokers.logRanges.put(partition, new LogRange(log.start, log.epochAt(log.start), log.end()));
         brokers.latestTiered.put(partition, log.firstUntiered - 1L);
         IntStream.range(0, log.epoch).forEach(epoch -> brokers.epochEnds.put(epoch, (long) log.endOfEpoch(epoch)));
+        ModelReads reads = reads();
+        boolean isPaused = catalogue.isPaused();
+        brokers.firstOffsetInASegment = reads.firstOffsetWithRow(log.start).orElse(log.localStart);
+        brokers.fetchResults = offset -> {
+            brokers.passesTo = reads.firstOffsetWithRow((int) offset).orElse(log.end());
+            boolean isRemote = log.start <= offset && offset < log.localStart;
+            return isPaused && isRemote ? FetchProbe.Result.UNKNOWN : reads.fetch((int) offset);
+        };
         shell.brokers = brokers;
         shell.hideMetadataTopic();
     }

@@ -9,7 +9,8 @@ import java.util.stream.IntStream;
 /** The records of one partition as its leader has them, and which of them their owner still wants. */
 final class ModelLog {
 
-    static final int RECORD_BYTES = 10;
+    /** The size of a batch that has one record without a key or a value. */
+    static final int RECORD_BYTES = 68;
 
     /** A record. After an unclean election, two records may have the same offset, but never the same epoch too. */
     record Message(int offset, int epoch, Instant produced) {
@@ -49,6 +50,10 @@ final class ModelLog {
         return List.copyOf(records.subList(from, until));
     }
 
+    Message at(int offset) {
+        return records.get(offset);
+    }
+
     void append() {
         records.add(new Message(end(), epoch, clock.instant()));
     }
@@ -58,6 +63,13 @@ final class ModelLog {
         records.clear();
         records.addAll(replica);
         epoch += 2;
+    }
+
+    /** Forgets where the log began, as a replica with an empty disk has. */
+    void forgetOffsets() {
+        firstWanted = 0;
+        start = 0;
+        localStart = 0;
     }
 
     int epochAt(int offset) {

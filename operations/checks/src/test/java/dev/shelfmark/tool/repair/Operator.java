@@ -6,14 +6,9 @@ import static dev.shelfmark.tool.repair.ModelCatalogue.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Sets;
-import com.google.common.collect.Streams;
-import dev.shelfmark.store.TextualId;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
 import dev.shelfmark.tool.repair.ModelBucket.Upload;
-import dev.shelfmark.tool.support.console.Json;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -22,10 +17,12 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * Somebody who trusts the commands, and does whatever they advise. The {@link Judge} watches each step, and the test
- * fails as soon as a record is lost.
+ * Somebody who trusts the commands, and does whatever they advise until {@code check} is green. The {@link Judge} watches
+ * each step.
  */
 final class Operator {
+
+    private static final int MOST_ROUNDS = 6;
 
     /**
      * The kinds of finding whose advice is to delete the objects only if nobody needs their records. Including any
@@ -35,6 +32,7 @@ final class Operator {
 
     private static final Pattern ADVISED_OPTION =
             Pattern.compile("--(retire " + TOPIC + "|accept-data-loss " + Shell.CLUSTER + ")");
+    private static final Pattern GIVEN_UP = Pattern.compile("gave up offsets (\\d+) to (\\d+)");
 
     private final ModelCluster cluster;
     private final Judge judge;
@@ -47,27 +45,82 @@ final class Operator {
 
     Operator(ModelCluster cluster) {
         this.cluster = cluster;
-        this.judge = new Judge(cluster.log, cluster.bucket);
+        this.judge = new Judge(cluster);
+    }
+
+    /** Acts on the findings once a day, while the cluster carries on, until there are none. */
+    void followAdvice() {
+        List<Printed> findings = check();
+        for (int round = 0; round < MOST_ROUNDS && !findings.isEmpty(); round++) {
+            actOn(findings);
+            cluster.carryOnForADay();
+            findings = check();
+        }
+        judge.requireNo("findings that the advice does not end", findings);
+        judge.requireIntactRecordsToBeReadable();
+    }
+
+    private List<Printed> check() {
+        Result check = run("check --compare --read-data --broker-config " + cluster.brokerFile);
+        List<Printed> findings = Printed.in(check, cluster.bucket);
+        assertThat(check.exit()).as(() -> cluster.story() + check.err()).isEqualTo(findings.isEmpty() ? 0 : 1);
+        judge.examine(findings);
+        return findings.stream().filter(finding -> !judge.isGivenUp(finding)).toList();
     }
 
     /** Cleans before the repair as well as after it, because {@code clean} must be safe in either order. */
-    void followAdvice() {
-        Result check = run("check");
-        advisedOptions(check, "clean").ifPresent(this::clean);
-        advisedOptions(check, "repair").ifPresent(options -> {
-            repair(options);
-            advisedOptions(run("check"), "clean").ifPresent(this::clean);
-        });
+    private void actOn(List<Printed> findings) {
+        advisedOptions(findings, "clean").ifPresent(this::clean);
+        Optional<String> repair = advisedOptions(findings, "repair");
+        repair.ifPresent(this::repair);
+        List<Printed> left = repair.isPresent() ? check() : findings;
+        left.forEach(this::actByHand);
+        if (left.stream().anyMatch(finding -> finding.kind().equals("GAP"))) {
+            repair(" --retire " + TOPIC);
+        }
+        if (repair.isPresent()) {
+            advisedOptions(left, "clean").ifPresent(this::clean);
+        }
     }
 
     /** Returns all options with which the findings advise a command; empty if none of them advises it. */
-    private static Optional<String> advisedOptions(Result check, String command) {
+    private static Optional<String> advisedOptions(List<Printed> findings, String command) {
         String prefix = "shelfmark " + command;
-        return check.values("command").stream()
+        return findings.stream()
+                .map(Printed::command)
                 .filter(advice -> advice.startsWith(prefix))
                 .map(advice -> advice.substring(prefix.length()))
                 .distinct()
                 .reduce(String::concat);
+    }
+
+    /** Does what docs/guides/repair.md says about a finding that comes with no command of ours. */
+    private void actByHand(Printed finding) {
+        if (finding.command().startsWith("shelfmark")) {
+            return;
+        }
+        switch (finding.kind()) {
+            case "DAMAGED_SEGMENT", "DAMAGED_ROW" ->
+                // The guide's first step is to restore the objects, which shows if they are not at fault.
+                finding.upload().filter(upload -> !upload.isIntact()).ifPresent(this::moveOutOfBucket);
+            case "ONLY_LOCAL" -> {
+                cluster.tell("the operator copies the records to another topic");
+                cluster.applyLocalRetention();
+            }
+            case "UNREADABLE_TOPIC" -> {
+                if (finding.command().startsWith("kafka-delete-records.sh")) {
+                    judge.watch(() -> cluster.deleteRecordsBefore(finding.last() + 1), List.of());
+                }
+            }
+            case "PURGE_BACKLOG" -> cluster.purgeDeletedRows();
+            default -> {
+                // The other findings end by themselves, or with the advice for another one.
+            }
+        }
+    }
+
+    private void moveOutOfBucket(Upload damaged) {
+        judge.watch(() -> cluster.loseObjects(damaged, FILES), List.of());
     }
 
     /** Makes a plan, and applies it. */
@@ -75,12 +128,12 @@ final class Operator {
         String command = "clean" + options + " --plan " + cluster.bucket.directory.resolveSibling("plan");
         Result plan = run(command);
         if (plan.exit() == 0) {
-            List<Upload> sacrificed = rowsOf(plan).stream()
+            List<Upload> sacrificed = Printed.in(plan, cluster.bucket).stream()
                     .filter(row -> NAMED_LOSSES.contains(row.kind()) && options.contains(row.kind()))
                     .flatMap(row -> row.upload().stream())
                     .toList();
             int before = cluster.bucket.stored().size();
-            watch(() -> run(command + " --yes").exits(0), sacrificed);
+            judge.watch(() -> run(command + " --yes").exits(0), sacrificed);
             hasDeleted |= cluster.bucket.stored().size() < before;
         }
     }
@@ -89,10 +142,9 @@ final class Operator {
     void repair(String options) {
         Set<Upload> doomedAnyway = Sets.union(Set.copyOf(cluster.dueForDeletion()), markedForDeletion());
         Runnable repairAndCarryOn = () -> {
-            Result repair = insistOn("repair --yes --wait 0s" + options);
+            Result repair = insistOn("repair --yes --wait 0s --compare" + options);
             boolean hasSucceeded = repair.exit() == 0;
-            hasRepaired |= hasSucceeded
-                    && rowsOf(repair).stream().anyMatch(row -> row.result().equals("repaired"));
+            hasRepaired |= hasSucceeded && repair.values("result").contains("repaired");
             Sets.difference(markedForDeletion(), doomedAnyway).forEach(upload -> cluster.delete(upload, FILES));
             if (hasSucceeded && !cluster.isTiered()) {
                 // The worst order, because the leader's disk is then the only copy of the records.
@@ -100,12 +152,15 @@ final class Operator {
                 cluster.turnTieringOn();
             }
         };
-        watch(repairAndCarryOn, List.of());
+        judge.watch(repairAndCarryOn, List.of());
     }
 
     /** Repeats a command that fails, for as long as it names another option to add. */
     private Result insistOn(String command) {
         Result result = run(command);
+        GIVEN_UP.matcher(result.err())
+                .results()
+                .forEach(gap -> judge.noteGivenUp(Integer.parseInt(gap.group(1)), Integer.parseInt(gap.group(2))));
         return ADVISED_OPTION
                 .matcher(result.err())
                 .results()
@@ -120,46 +175,18 @@ final class Operator {
         return new LinkedHashSet<>(cluster.uploadsWhoseRow(row -> row.state() == DELETE_SEGMENT_STARTED));
     }
 
-    private void watch(Runnable action, List<Upload> sacrificed) {
-        assertThat(judge.recordsLostBy(action, sacrificed))
-                .as(() -> "records that have lost their last copy at the end of this history:\n" + cluster.story())
-                .isEmpty();
-    }
-
     private Result run(String command) {
         Result result = cluster.run(command);
         cluster.tell("$ shelfmark " + command + " (exit code " + result.exit() + ")");
         assertThat(result.exit()).as(() -> cluster.story() + result.err()).isIn(0, 1);
-        rowsOf(result).forEach(row -> cluster.tell("    " + row));
+        Printed.in(result, cluster.bucket).forEach(finding -> cluster.tell("    " + finding));
+        if (command.startsWith("repair")) {
+            result.err()
+                    .lines()
+                    .filter(line -> !line.startsWith("note"))
+                    .reduce((earlier, last) -> last)
+                    .ifPresent(last -> cluster.tell("    > " + last));
+        }
         return result;
-    }
-
-    /** A finding about the partition, as a command has printed it. */
-    private record Row(String kind, Optional<Upload> upload, String result, String detail) {
-        @Override
-        public String toString() {
-            return kind + upload.map(found -> " " + found).orElse("") + ", " + result + ": " + detail;
-        }
-    }
-
-    private List<Row> rowsOf(Result output) {
-        try {
-            return Streams.stream(Json.MAPPER.readTree(output.out()))
-                    .filter(row -> row.hasNonNull("partition"))
-                    .map(row -> new Row(
-                            row.path("kind").asText(),
-                            upload(row.path("segmentId").asText()),
-                            row.path("result").asText(),
-                            row.path("detail").asText()))
-                    .toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(output.terminal(), e);
-        }
-    }
-
-    private Optional<Upload> upload(String segmentId) {
-        return cluster.bucket.uploads.stream()
-                .filter(upload -> TextualId.of(upload.id()).equals(segmentId))
-                .findAny();
     }
 }

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 
 /**
  * Lets random events happen to a {@link ModelCluster}. Every history has the events of ordinary life: uploads that
@@ -28,7 +29,9 @@ final class RandomHistory {
         WRONG_ROWS,
         DAMAGED_OBJECTS,
         TIERING_OFF_AND_ON,
-        RESTORED_BACKUPS
+        RESTORED_BACKUPS,
+        EMPTIED_DISKS,
+        LOCKED_PARTITION
     }
 
     private final ModelCluster cluster;
@@ -61,7 +64,7 @@ final class RandomHistory {
 
     /** The history stands still while tiered storage is paused. */
     private void step(Runnable event) {
-        if (cluster.catalogue.state() == ClusterState.READY) {
+        if (!cluster.catalogue.isPaused()) {
             backups.add(cluster.catalogue.backup());
             event.run();
             if (oneIn(2) && log.localStart < log.firstUntiered) {
@@ -129,6 +132,11 @@ final class RandomHistory {
             }
             case RESTORED_BACKUPS ->
                 cluster.restore(oneOf(backups), oneIn(2) ? ClusterState.RECOVERING : ClusterState.READY);
+            case EMPTIED_DISKS -> {
+                cluster.emptyDisks();
+                IntStream.range(0, random.nextInt(4)).forEach(unused -> upload());
+            }
+            case LOCKED_PARTITION -> cluster.lock();
         }
     }
 
