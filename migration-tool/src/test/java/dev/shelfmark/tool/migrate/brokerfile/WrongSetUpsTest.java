@@ -59,6 +59,14 @@ final class WrongSetUpsTest {
             server.createDatabase(database, "admin");
         }
         Files.writeString(directory.resolve("wrong.password"), "wrong");
+        // The guide's rehearsal, which comes before any role or table exists.
+        assertThat(new SetUp()
+                        .asAdministrator()
+                        .migrate("--dry-run --create-roles " + directory.resolve("passwords"))
+                        .exits(0)
+                        .err())
+                .contains("pending: create the role shelfmark_owner", ": no obstacles,");
+        assertThat(directory.resolve("passwords")).doesNotExist();
         String asAdministrator =
                 "--import-only --skipped-events " + directory.resolve("skipped") + " --create-roles " + directory;
         assertThat(new SetUp()

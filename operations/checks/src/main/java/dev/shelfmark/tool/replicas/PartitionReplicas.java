@@ -134,7 +134,7 @@ record PartitionReplicas(
         return isStuck ? CureStep.OTHER_REPLICAS : step;
     }
 
-    /** Kafka 3.9 does not finish a reassignment while any replica is out of sync, even if the new ones have joined. */
+    /** Before 4.3, Kafka finishes no reassignment while any replica is out of sync, even if the new ones have joined. */
     private boolean isMoving() {
         boolean hasJoined = reassignment.removing().isEmpty()
                 && reassignment.adding().stream().allMatch(this::canLead)

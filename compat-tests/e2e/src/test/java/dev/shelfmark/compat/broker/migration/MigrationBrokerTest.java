@@ -82,22 +82,29 @@ public @Order(1) // It takes longest, and would otherwise run on its own at the 
     /** What an operator has after the import: the command with its file, and the lines for the brokers. */
     private record Imported(ShelfmarkCommand shelfmark, Map<String, String> brokerLines) {}
 
-    /** Runs the page's steps up to the edit of the brokers' files, as written but for addresses, paths and SASL. */
+    /** Runs the page's steps up to the edit of the brokers' files, as written but for addresses, paths, SASL and the bucket. */
     private static Imported importAsAdministrator(TestCluster cluster, String url) {
         Map<String, String> owner = GUIDE.fileAfter("## 2. ");
-        owner.keySet().removeIf(key -> key.startsWith("kafka."));
+        owner.keySet().removeIf(key -> key.startsWith("kafka.") || key.startsWith("bucket"));
         owner.replace("jdbc.url", url);
         // Three brokers leave a new JVM little time for its first login.
         owner.put("jdbc.pool.wait.timeout.ms", "30000");
         ShelfmarkCommand shelfmark = command(cluster, owner);
         Map<String, String> environment = new HashMap<>(shelfmark.environment());
         environment.put("SHELFMARK_PASSWORD", "secret");
-        String printed = new ShelfmarkCommand(shelfmark.directory(), shelfmark.bootstrapServers(), environment)
+        ShelfmarkCommand administrator =
+                new ShelfmarkCommand(shelfmark.directory(), shelfmark.bootstrapServers(), environment);
+        String rehearsal = administrator
                 .run(GUIDE.commandAfter("## 3. ").toArray(String[]::new))
                 .exits(0)
                 .output();
+        assertThat(rehearsal).contains("no obstacles", "Nothing was changed");
+        String printed = administrator
+                .run(GUIDE.commandAfter("## 4. ").toArray(String[]::new))
+                .exits(0)
+                .output();
 
-        Map<String, String> lines = GUIDE.fileAfter("## 4. ");
+        Map<String, String> lines = GUIDE.fileAfter("## 5. ");
         lines.replace("rlmm.config.jdbc.url", url);
         lines.keySet().forEach(key -> assertThat(printed).contains(key + "="));
         lines.replace("remote.log.metadata.manager.class.path", Checkout.built("jdbc-store", "shelfmark-jdbc-") + "/*");
@@ -184,7 +191,7 @@ public @Order(1) // It takes longest, and would otherwise run on its own at the 
         private void migrateWithOneRestart() {
             Path file = shelfmark.directory().resolve("server.properties");
             FileTrees.writeProperties(file, topic.cluster().broker(1).propertiesWith(edited));
-            List<String> check = new ArrayList<>(withFile(GUIDE.commandAfter("## 4. "), file));
+            List<String> check = new ArrayList<>(withFile(GUIDE.commandAfter("## 5. "), file));
             // The test's own user runs the brokers, and is root in some containers.
             check.add("--broker-runs-as-root");
             assertThat(shelfmark.run(check.toArray(String[]::new)).exits(0).output())
@@ -192,7 +199,7 @@ public @Order(1) // It takes longest, and would otherwise run on its own at the 
                             "can read a segment of history-0",
                             "broker 1 has passed these checks: no obstacles, 0 warnings");
 
-            ShelfmarkCommand.Run migration = start(withFile(GUIDE.commandAfter("## 5. "), file));
+            ShelfmarkCommand.Run migration = start(withFile(GUIDE.commandAfter("## 6. "), file));
             try {
                 migration.awaitOutput("not yet restarted: 1");
                 replicas.forEach(broker -> restart(broker, edited));
@@ -201,12 +208,17 @@ public @Order(1) // It takes longest, and would otherwise run on its own at the 
                 migration.kill();
             }
             String brokers = shelfmark
-                    .ask(GUIDE.commandAfter("## 6. ").toArray(String[]::new))
+                    .ask(GUIDE.commandAfter("## 7. ").toArray(String[]::new))
                     .exits(0)
                     .output();
             assertThat(brokers)
                     .contains("catalogue", "ready")
                     .doesNotContain(BrokerHeartbeat.Mode.BRIDGE.name().toLowerCase(Locale.ROOT));
+            List<String> verify = new ArrayList<>(GUIDE.commandAfter("Then compare the catalogue"));
+            verify.addAll(List.of("--output", "csv", "--columns", "kind,severity"));
+            assertThat(shelfmark.run(verify.toArray(String[]::new)).output())
+                    .contains("kind,severity")
+                    .doesNotContain(FindingType.GAP + ",", FindingType.OUTDATED_ROWS + ",");
         }
 
         private static List<String> withFile(List<String> command, Path file) {

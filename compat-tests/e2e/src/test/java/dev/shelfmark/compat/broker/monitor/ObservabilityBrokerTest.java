@@ -57,8 +57,9 @@ final class ObservabilityBrokerTest {
     private static final Path AGENT =
             Path.of("target/observability/jmx_prometheus_javaagent.jar").toAbsolutePath();
     private static final Pattern ALERT = Pattern.compile("- alert: (\\w+)");
-    /** Counted only after a deadlock within the store, which a test cannot provoke. */
-    private static final String AFTER_A_DEADLOCK = "shelfmark_store_retries_total";
+
+    /** These appear only after a deadlock within the store, which a test cannot provoke, and after a read at a gap. */
+    private static final List<String> RARE = List.of("shelfmark_store_retries_total", "shelfmark_gap_passes_total");
 
     @TempDir
     private Path directory;
@@ -109,7 +110,7 @@ final class ObservabilityBrokerTest {
             for (String query : queries(true)) {
                 assertThat(prometheus.query(query.replace("$__rate_interval", "1m")))
                         .as(query)
-                        .hasSizeGreaterThanOrEqualTo(query.contains(AFTER_A_DEADLOCK) ? 0 : 1);
+                        .hasSizeGreaterThanOrEqualTo(RARE.stream().anyMatch(query::contains) ? 0 : 1);
             }
         }
     }

@@ -31,7 +31,10 @@ public final class MemoryReassigner implements Reassigner {
     /** The brokers whose log directories are all cordoned. */
     public final Set<Integer> cordoned = new HashSet<>();
 
-    /** Kafka 3.9 has no eligible leader replicas, and finishes a reassignment only when all its replicas are in sync. */
+    /**
+     * Kafka 3.9 has no eligible leader replicas. Like every release before 4.3, it also finishes a reassignment only
+     * when all its replicas are in sync.
+     */
     public boolean isKafka39;
 
     /** The topics whose offsets this login may neither commit nor remove. */
