@@ -2,10 +2,13 @@ package dev.shelfmark.tool.backup;
 
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.tool.restore.files.SettingsBackup;
+import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.kafka.Acls;
 import dev.shelfmark.tool.support.kafka.Assignment;
 import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.HiddenTopics;
 import dev.shelfmark.tool.support.kafka.KafkaClients;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
@@ -64,7 +67,14 @@ record TopicBackup(KafkaClients kafka, Brokers cluster, EarlierRuns earlier, Sho
             TopicDescription topic = described.get(name);
             return topic != null && hasSettings(settings.apply(name)) && logs.isComplete(topic);
         });
-        withRecords.stream().filter(name -> !names.contains(name)).forEach(this::reportMissing);
+        Set<String> hidden = HiddenTopics.find(kafka, listed.keySet());
+        if (!hidden.isEmpty()) {
+            shortfalls.add("the backup lacks topics, because the login may not describe " + Formats.some(hidden) + ". "
+                    + Acls.ADVICE);
+        }
+        withRecords.stream()
+                .filter(name -> !names.contains(name) && !hidden.contains(name))
+                .forEach(this::reportMissing);
         logs.reportUnanswered(names, shortfalls, messages);
         Deadline transactions = Deadline.in(wait);
         List<SettingsBackup.Topic> topics = new ArrayList<>();

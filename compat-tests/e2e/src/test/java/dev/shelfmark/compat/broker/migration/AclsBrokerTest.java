@@ -83,6 +83,11 @@ final class AclsBrokerTest {
                 applicationsWork.run();
                 assertThat(command(cluster, Map.of()).run("check").exits(1).output())
                         .containsIgnoringWhitespaces("hide topics from this login (pay). " + Acls.ADVICE);
+                assertThat(command(cluster, Map.of())
+                                .run("backup-settings", "--file", "settings.json")
+                                .exits(1)
+                                .output())
+                        .containsIgnoringWhitespaces("may not describe pay. " + Acls.ADVICE);
 
                 assertThat(follow("An open cluster", cluster))
                         .contains("resourceType=TOPIC, name=pay, patternType=LITERAL");

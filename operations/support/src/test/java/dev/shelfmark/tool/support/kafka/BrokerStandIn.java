@@ -2,6 +2,7 @@ package dev.shelfmark.tool.support.kafka;
 
 import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Multiset;
+import com.google.common.collect.Sets;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -27,6 +28,10 @@ import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsPartition;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
+import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsTopic;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
@@ -89,6 +94,9 @@ public final class BrokerStandIn implements AutoCloseable {
     /** The topics and groups that the client may not describe. */
     public final Set<String> hidden = ConcurrentHashMap.newKeySet();
 
+    /** The deleted topics whose logs the broker still has. */
+    public final Set<String> deletedLogs = ConcurrentHashMap.newKeySet();
+
     /** The consumer groups, each with its offset in partition 0 of {@code orders}. */
     public final Map<String, Long> groups = new ConcurrentHashMap<>();
 
@@ -144,6 +152,7 @@ public final class BrokerStandIn implements AutoCloseable {
         answers.put(
                 ApiKeys.OFFSET_FOR_LEADER_EPOCH,
                 request -> epochEnds((OffsetForLeaderEpochRequestData) request.data()));
+        answers.put(ApiKeys.DESCRIBE_LOG_DIRS, request -> logDirectories());
         advertised.setHost(host).setPort(server.getLocalPort());
         new Thread(this::accept).start();
     }
@@ -306,6 +315,18 @@ public final class BrokerStandIn implements AutoCloseable {
                 .setLeaderEpoch(
                         Objects.requireNonNullElse(history.leadersEpochs().floorKey(epoch), epoch))
                 .setEndOffset(next == null ? history.end() : next.getValue());
+    }
+
+    /** Kafka names every log, whatever the topic's ACLs say. */
+    private ApiMessage logDirectories() {
+        var directory = new DescribeLogDirsResult().setLogDir("/data");
+        Sets.union(leaders.keySet(), deletedLogs)
+                .forEach(name -> directory
+                        .topics()
+                        .add(new DescribeLogDirsTopic()
+                                .setName(name)
+                                .setPartitions(List.of(new DescribeLogDirsPartition()))));
+        return new DescribeLogDirsResponseData().setResults(List.of(directory));
     }
 
     private ApiMessage groups() {
