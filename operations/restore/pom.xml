@@ -68,6 +68,12 @@
       <artifactId>shelfmark-test-servers</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- A disk that can fill up. -->
+    <dependency>
+      <groupId>com.google.jimfs</groupId>
+      <artifactId>jimfs</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>

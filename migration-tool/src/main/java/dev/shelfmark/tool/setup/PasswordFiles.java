@@ -6,7 +6,6 @@ import dev.shelfmark.tool.support.cli.ResultFile;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.FileErrors;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,10 +75,6 @@ record PasswordFiles(Path directory, String user) {
         String password = HexFormat.of().formatHex(random);
         String line = password + "\n";
         new ResultFile(RoleOptions.NAME, file).writePrivately(out -> out.write(line.getBytes(StandardCharsets.UTF_8)));
-        // Sync the directory too, so that the new file survives a power loss.
-        try (FileChannel entries = FileChannel.open(directory)) {
-            entries.force(true);
-        }
         return password;
     }
 

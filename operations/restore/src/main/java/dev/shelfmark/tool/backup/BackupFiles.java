@@ -6,6 +6,7 @@ import dev.shelfmark.tool.restore.files.JsonFile;
 import dev.shelfmark.tool.restore.files.SettingsBackup;
 import dev.shelfmark.tool.restore.files.Shrinkage;
 import dev.shelfmark.tool.support.cli.ResultFile;
+import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.FileErrors;
@@ -18,13 +19,16 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Supplier;
-import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /** The file of {@code --file}, and the files that {@code backup-settings} writes beside it. */
 final class BackupFiles {
+    private static final String ROOM = "The directory must be writable, and have room for about 50 backups"
+            + " (docs/guides/backup.md#which-runs-are-kept).";
+
     private final ResultFile result;
     private final BackupRuns runs;
     private final Messages messages;
@@ -76,24 +80,50 @@ final class BackupFiles {
                 + " or a file beside it. Run the command again, and start only one at a time");
     }
 
-    /** Fails if the backups are those of another cluster, because this run would replace them and thin them out. */
-    EarlierRuns read(String clusterId, long nowMs) {
+    /** Fails if the backups are those of another cluster, because this run would take their place. */
+    EarlierRuns read(String clusterId) {
         Path file = result.file();
-        SettingsBackup saved = file.toFile().length() == 0 ? SettingsBackup.NONE : BackupRuns.tryToRead(file, messages);
+        SettingsBackup saved = sizeOfFile() == 0 ? SettingsBackup.NONE : BackupRuns.tryToRead(file, messages);
         requireCluster(file, saved, clusterId);
         Supplier<Stream<SettingsBackup>> all = () -> runs.all()
                 .map(path -> BackupRuns.tryToRead(path, messages))
                 .filter(backup -> backup.clusterId().equals(clusterId));
         for (Run run : runsAtTheStart) {
-            if (run.keptUntil() == null && run.takenAtMs() > saved.takenAtMs() && run.takenAtMs() <= nowMs) {
-                SettingsBackup newer = BackupRuns.tryToRead(run.path(), messages);
-                requireCluster(run.path(), newer, clusterId);
-                return new EarlierRuns(saved, newer.equals(SettingsBackup.NONE) ? saved : newer, all);
+            if (BackupRuns.clusterOf(run).isEmpty()) {
+                messages.warning(run.path() + " is damaged or unreadable. It may be another cluster's backup, so it"
+                        + " stays until you delete it");
             }
         }
+        List<Run> ours = runs.datedOf(clusterId);
+        if (!ours.isEmpty()) {
+            return new EarlierRuns(saved, latest(saved, ours.get(0)), all);
+        }
+        if (saved.equals(SettingsBackup.NONE) && !runsAtTheStart.isEmpty()) {
+            Path newest = runsAtTheStart.get(0).path();
+            requireCluster(newest, BackupRuns.tryToRead(newest, messages), clusterId);
+        }
         // The previous run may be that of an earlier release, whose name does not show its time.
-        Stream<SettingsBackup> undated = runsAtTheStart.isEmpty() ? all.get() : Stream.empty();
-        return new EarlierRuns(saved, undated.reduce(saved, (a, b) -> b.takenAtMs() > a.takenAtMs() ? b : a), all);
+        return new EarlierRuns(saved, all.get().reduce(saved, (a, b) -> b.takenAtMs() > a.takenAtMs() ? b : a), all);
+    }
+
+    private SettingsBackup latest(SettingsBackup saved, Run newest) {
+        if (!newest.isAfter(runs.find(saved.takenAtMs()).orElse(runs.run(newest.series(), saved.takenAtMs())))) {
+            return saved;
+        }
+        SettingsBackup newer = BackupRuns.tryToRead(newest.path(), messages);
+        return newer.equals(SettingsBackup.NONE) ? saved : newer;
+    }
+
+    private long sizeOfFile() {
+        try {
+            return Files.exists(result.file()) ? Files.size(result.file()) : 0;
+        } catch (IOException e) {
+            throw cannotRead(e);
+        }
+    }
+
+    private CommandException cannotRead(IOException e) {
+        return CommandException.usage("--file: cannot read " + result.file() + ": " + FileErrors.reason(e), e);
     }
 
     private void requireCluster(Path path, SettingsBackup backup, String clusterId) {
@@ -104,38 +134,94 @@ final class BackupFiles {
         }
     }
 
-    /** Saves a run, and returns its file. Nothing is replaced or deleted before all that must stay has been copied. */
+    /**
+     * Saves a run, and returns its file. What this run makes surplus goes first, so that a full disk has room for it. If
+     * the run fails nevertheless, the next one finds the same files surplus, so failures do not eat up the earlier runs.
+     */
     Path save(SettingsBackup backup, EarlierRuns earlier, boolean isWhole, boolean hasAllGroups) {
-        long nowMs = backup.takenAtMs();
-        SettingsBackup saved = earlier.saved();
-        boolean isFirst = saved.equals(SettingsBackup.NONE);
-        if (!isFirst && runs.find(saved.takenAtMs()).isEmpty()) {
-            copy(result.file(), runs.permanentNameOf(saved.takenAtMs()));
+        List<Run> ours = runs.datedOf(backup.clusterId());
+        Run run = runs.after(ours, backup.takenAtMs());
+        if (!ours.isEmpty() && run.series() != ours.get(0).series()) {
+            messages.warning("the previous run is dated " + time(ours.get(0)) + ", but it is only " + time(run)
+                    + ", so this machine's clock is or was wrong. The names of the runs now have the suffix .series-"
+                    + run.series() + ", which keeps them in order");
         }
-        // Earlier releases replaced their failed run each time, so it may no longer show the loss that made it fail.
-        if (!isFirst && runsAtTheStart.isEmpty() && earlier.latest().takenAtMs() > saved.takenAtMs()) {
-            keep(saved, List.of("had an outage or a loss before Shelfmark was upgraded"), nowMs);
+        thinOut(run, ours, earlier.saved());
+        try {
+            preserve(backup, earlier, ours, hasAllGroups);
+            return write(backup, run.path(), earlier.saved().equals(SettingsBackup.NONE), isWhole);
+        } catch (CommandException e) {
+            throw e.getCause() instanceof IOException ? e.withSteps(List.of(ROOM)) : e;
         }
-        earlier.predecessors().forEach(before -> keep(before, Shrinkage.of(backup, before, hasAllGroups), nowMs));
-        Path run = runs.nameOf(nowMs);
-        JsonFile.write(new ResultFile("--file", run), backup);
-        // The run in --file stays even during a long outage, because a restore may have to name it.
-        thinOut(backup, runs.nameOf(saved.takenAtMs()));
-        if (isFirst && result.file().toFile().length() > 0) {
-            setAside(backup.clusterId(), run);
-        }
-        return isWhole || isFirst ? copy(run, result.file()) : run;
     }
 
-    private void thinOut(SettingsBackup backup, Path spared) {
-        long nowMs = backup.takenAtMs();
-        ToIntFunction<Run> shorterLogs = run -> Shrinkage.lostLogs(backup, BackupRuns.tryToRead(run.path(), messages));
-        Stream.concat(
-                        Thinning.surplus(runs.dated(), nowMs, shorterLogs).stream()
-                                .map(Run::path),
-                        result.leftovers(nowMs))
-                .filter(path -> !path.equals(spared) && !path.toFile().delete())
-                .forEach(path -> messages.warning("cannot delete the old backup " + path));
+    private static String time(Run run) {
+        return Formats.time(Instant.ofEpochMilli(run.takenAtMs()));
+    }
+
+    private void thinOut(Run next, List<Run> ours, SettingsBackup saved) {
+        for (Run run :
+                Thinning.surplus(Stream.concat(Stream.of(next), ours.stream()).toList())) {
+            // The run in --file stays even during a long outage, because a restore may have to name it.
+            if (run.isKeptCopy() || run.takenAtMs() != saved.takenAtMs()) {
+                try {
+                    Files.deleteIfExists(run.path());
+                } catch (IOException e) {
+                    messages.warning("cannot delete the old backup " + run.path() + ": " + FileErrors.reason(e));
+                }
+            }
+        }
+        try {
+            result.deleteLeftovers(Instant.ofEpochMilli(next.takenAtMs()));
+        } catch (IOException e) {
+            messages.warning("cannot delete what a killed run has left: " + FileErrors.reason(e));
+        }
+    }
+
+    /** Copies whatever must outlast this run. */
+    private void preserve(SettingsBackup backup, EarlierRuns earlier, List<Run> ours, boolean hasAllGroups) {
+        KeptCopies copies = new KeptCopies(runs, messages);
+        SettingsBackup saved = earlier.saved();
+        if (!saved.equals(SettingsBackup.NONE)) {
+            long savedMs = saved.takenAtMs();
+            // The file is that of an earlier release, or of a run that ended before it had made its dated copy.
+            if (runs.find(savedMs).isEmpty()) {
+                copy(
+                        result.file(),
+                        ours.isEmpty()
+                                ? runs.permanentNameOf(savedMs)
+                                : runs.run(ours.get(0).series(), savedMs).path());
+            }
+            // Earlier releases replaced their failed run each time, so it may no longer show the loss that made it
+            // fail.
+            if (ours.isEmpty() && earlier.latest().takenAtMs() > savedMs) {
+                copies.keep(
+                        saved, List.of("had an outage or a loss before Shelfmark was upgraded"), backup.takenAtMs());
+            }
+        }
+        earlier.predecessors().forEach(before -> {
+            List<String> drop = Shrinkage.of(backup, before, hasAllGroups);
+            if (!drop.isEmpty()) {
+                copies.keep(before, drop, backup.takenAtMs());
+            }
+        });
+    }
+
+    private Path write(SettingsBackup backup, Path run, boolean isFirst, boolean isWhole) {
+        if (isWhole && !isFirst) {
+            // In this order, the replaced file makes room for the dated copy.
+            JsonFile.write(result, backup);
+            copy(result.file(), run);
+            return result.file();
+        }
+        JsonFile.write(new ResultFile("--file", run), backup);
+        if (!isFirst) {
+            return run;
+        }
+        if (sizeOfFile() > 0) {
+            setAside(backup.clusterId(), run);
+        }
+        return copy(run, result.file());
     }
 
     /** Copies an unreadable file, or fails unless it begins like our backups, because it may be named by mistake. */
@@ -148,28 +234,12 @@ final class BackupFiles {
                         + ", which may be something else. Correct --file, or if it is a damaged backup, move it away");
             }
         } catch (IOException e) {
-            throw CommandException.usage("--file: cannot read " + result.file() + ": " + FileErrors.reason(e), e);
+            throw cannotRead(e);
         }
         messages.line("kept the damaged backup in " + copy(result.file(), Path.of(run + ".damaged")));
     }
 
-    private void keep(SettingsBackup before, List<String> less, long nowMs) {
-        long timeMs = before.takenAtMs();
-        if (less.isEmpty()) {
-            return;
-        }
-        Path kept = runsAtTheStart.stream()
-                .filter(run -> run.takenAtMs() == timeMs && run.isKeptAt(nowMs))
-                .map(Run::path)
-                .findFirst()
-                .orElseGet(() -> copy(
-                        runs.find(timeMs).orElse(runs.beside("incomplete")),
-                        runs.keptNameOf(timeMs, nowMs + BackupRuns.KEPT_FOR_MS)));
-        messages.warning("compared with " + before.describe() + ", the cluster has " + String.join(", ", less)
-                + ". If you did not expect that, you may need " + kept + " for a restore (docs/guides/restore.md)");
-    }
-
-    private static Path copy(Path from, Path to) {
+    static Path copy(Path from, Path to) {
         new ResultFile("--file", to).writePrivately(out -> Files.copy(from, out));
         return to;
     }

@@ -35,8 +35,8 @@ import picocli.CommandLine.Spec;
                     + " storage: partition counts, replication factors, topic settings, log start offsets,"
                     + " ACLs, quotas, and the offsets of consumer groups and share groups. Passwords are never saved, and records are only saved"
                     + " with --save-records.",
-            "Run the command on a schedule, and copy FILE* somewhere other than the brokers. Kafka silently"
-                    + " omits the topics and groups that the login may not describe. " + Acls.ADVICE + "."
+            "Run the command on a schedule, and copy FILE* somewhere other than the brokers. A run fails"
+                    + " if the login may not describe every topic and group. " + Acls.ADVICE + "."
         },
         footer = {"", "Example:", "  shelfmark backup-settings --file settings.json"})
 public final class BackupSettingsCommand implements Runnable {
@@ -52,7 +52,7 @@ public final class BackupSettingsCommand implements Runnable {
             required = true,
             paramLabel = "FILE",
             description = "The file for the newest complete backup, up to 256 MiB. Every run is also saved beside it,"
-                    + " with its time added to the name, and about a dozen of those stay.")
+                    + " with its time added to the name, and about 40 of those stay.")
     private Path file = Path.of("");
 
     @Option(
@@ -82,7 +82,7 @@ public final class BackupSettingsCommand implements Runnable {
                 Brokers cluster = ToolContext.of(spec).brokers().connect(connection)) {
             String clusterId = kafka.clusterId();
             long takenAtMs = ToolContext.of(spec).clock().millis();
-            EarlierRuns earlier = files.read(clusterId, takenAtMs);
+            EarlierRuns earlier = files.read(clusterId);
             Shortfalls shortfalls = new Shortfalls();
             // Groups come first, because an application skips records if its position is newer than its saved state.
             GroupBackup.SavedGroups groups = new GroupBackup(kafka, earlier, shortfalls, err()).read();

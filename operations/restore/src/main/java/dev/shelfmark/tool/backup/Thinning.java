@@ -1,49 +1,78 @@
 package dev.shelfmark.tool.backup;
 
+import com.google.common.primitives.Longs;
 import dev.shelfmark.tool.restore.files.BackupRuns.Run;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.ToIntFunction;
 
-/** Chooses the runs to delete. Only periods that have a run count, so a timer that has paused deletes no more than usual. */
+/**
+ * Chooses the runs to delete by their age alone, because what they contain cannot tell which of them a restore will need.
+ *
+ * <p>An age is the sum of the steps from each run to the next, and a step counts for at most one period. A timer that
+ * has paused, or a clock that has jumped, therefore deletes no more than usual.
+ */
 final class Thinning {
-    /** Of how many periods of each length the first run stays. Every run has a millisecond of its own. */
-    private static final Map<Duration, Integer> PERIODS =
-            Map.of(Duration.ofMillis(1), 3, Duration.ofHours(1), 3, Duration.ofDays(1), 3, Duration.ofDays(7), 5);
+    private static final int LAST_RUNS = 3;
 
-    private static final int KEPT_COPIES = 3;
+    /**
+     * The last run of each hour stays for a day, and that of each day for a week. Both get two more periods, one because
+     * a run may precede the loss by that much, and one for a jump of the clock.
+     */
+    private static final List<Rule> RULES = List.of(
+            new Rule(Duration.ofHours(1), 24 + 2),
+            new Rule(Duration.ofDays(1), 7 + 2),
+            new Rule(Duration.ofDays(7), 5));
+
+    /** A wrong clock can pass a kept copy's date at once, so the timer must also have run for this long since. */
+    private static final Rule LEAST_FOR_COPIES = new Rule(Duration.ofDays(7), 3);
+
+    private record Rule(Duration period, int count) {
+        /** Returns the runs that are at most {@code count} periods older than the first. */
+        List<Run> within(List<Run> newestFirst) {
+            long ageMs = 0;
+            for (int i = 1; i < newestFirst.size(); i++) {
+                long stepMs =
+                        newestFirst.get(i - 1).takenAtMs() - newestFirst.get(i).takenAtMs();
+                ageMs += Longs.constrainToRange(stepMs, 0, period.toMillis());
+                if (ageMs > count * period.toMillis()) {
+                    return newestFirst.subList(0, i);
+                }
+            }
+            return newestFirst;
+        }
+
+        List<Run> lastOfEachPeriod(List<Run> newestFirst) {
+            List<Run> lasts = new ArrayList<>();
+            for (Run run : within(newestFirst)) {
+                if (lasts.isEmpty() || !isSamePeriod(run, lasts.get(lasts.size() - 1))) {
+                    lasts.add(run);
+                }
+            }
+            return lasts;
+        }
+
+        private boolean isSamePeriod(Run one, Run other) {
+            return one.series() == other.series()
+                    && one.takenAtMs() / period.toMillis() == other.takenAtMs() / period.toMillis();
+        }
+    }
 
     private Thinning() {}
 
-    /**
-     * Runs from after {@code nowMs}, which a wrong clock leaves behind, neither count nor go.
-     *
-     * @param shorterLogs how many logs are shorter now than in a kept copy, which is highest in those from before a loss
-     */
-    static List<Run> surplus(List<Run> newestFirst, long nowMs, ToIntFunction<Run> shorterLogs) {
-        List<Run> past =
-                newestFirst.stream().filter(run -> run.takenAtMs() <= nowMs).toList();
-        List<Run> surplus = new ArrayList<>(past);
-        // Copies expire by the previous run's time, so that a single run with a wrong clock deletes none.
-        long previousMs = past.stream().skip(1).mapToLong(Run::takenAtMs).max().orElse(nowMs);
-        List<Run> kept = past.stream().filter(run -> run.isKeptAt(previousMs)).toList();
-        ToIntFunction<Run> worth = run ->
-                kept.size() <= KEPT_COPIES || run.equals(kept.get(0)) ? Integer.MAX_VALUE : shorterLogs.applyAsInt(run);
-        kept.stream()
-                .map(run -> Map.entry(run, worth.applyAsInt(run)))
-                .sorted(Map.Entry.<Run, Integer>comparingByValue().reversed())
-                .limit(KEPT_COPIES)
-                .forEach(copy -> surplus.remove(copy.getKey()));
-        PERIODS.forEach((length, count) -> {
-            TreeMap<Long, Run> firsts = new TreeMap<>();
-            past.stream()
-                    .filter(run -> run.keptUntil() == null)
-                    .forEach(run -> firsts.put(run.takenAtMs() / length.toMillis(), run));
-            firsts.descendingMap().values().stream().limit(count).forEach(surplus::remove);
-        });
+    /** Returns the runs and kept copies that are no longer needed. The first run is the one that is being saved. */
+    static List<Run> surplus(List<Run> newestFirst) {
+        List<Run> runs = newestFirst.stream().filter(run -> !run.isKeptCopy()).toList();
+        List<Run> surplus = new ArrayList<>(runs.stream().skip(LAST_RUNS).toList());
+        RULES.forEach(rule -> surplus.removeAll(rule.lastOfEachPeriod(runs)));
+        newestFirst.stream().filter(run -> hasExpired(run, runs)).forEach(surplus::add);
         return surplus;
+    }
+
+    private static boolean hasExpired(Run copy, List<Run> runs) {
+        List<Run> later = runs.stream().filter(run -> run.isAfter(copy)).toList();
+        return copy.isKeptCopy()
+                && !copy.isKeptAt(runs.get(0).takenAtMs())
+                && LEAST_FOR_COPIES.within(later).size() < later.size();
     }
 }

@@ -11,6 +11,7 @@ import dev.shelfmark.tool.restore.files.SettingsBackup;
 import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.kafka.BrokerStandIn;
 import dev.shelfmark.tool.support.kafka.LogRange;
+import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import dev.shelfmark.tool.support.kafka.OffsetKind;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -407,10 +409,45 @@ final class BackupSettingsCommandTest {
         broker.groups.putAll(Map.of("billing", 160L, "shipping", 170L));
         backUp().exits(0);
 
+        broker.leaders.remove("payments");
         broker.hidden.addAll(List.of("payments", "billing"));
 
         assertThat(backUp().exits(0).err()).contains("1 instead of 2 topics, 1 instead of 2 groups");
         assertThat(read(file).groups()).containsOnlyKeys("shipping");
+    }
+
+    @Test
+    void aTopicThatAnAclHidesFailsTheRunUntilTheLoginMaySeeIt() throws IOException {
+        backUp().exits(0);
+        broker.leaders.put("payments", List.of(1));
+        broker.hidden.add("payments");
+
+        assertThat(isKeptOut()).contains("may not describe payments", "docs/guides/acls.md");
+
+        broker.hidden.clear();
+        backUp().exits(0);
+        assertThat(read(file).topics()).hasSize(2);
+    }
+
+    @Test
+    void neitherADeletedTopicsLogNorAHiddenTopicOfKafkasOwnFailsTheRun() {
+        broker.deletedLogs.add("scratch");
+        for (String own : List.of("__transaction_state", MetadataTopic.NAME)) {
+            broker.leaders.put(own, List.of(1));
+            broker.hidden.add(own);
+        }
+
+        assertThat(backUp().exits(0).warnings()).isEmpty();
+    }
+
+    @Test
+    void aBrokerThatDoesNotNameItsLogsIsOnlyAWarning() {
+        broker.answerWith(
+                ApiKeys.DESCRIBE_LOG_DIRS,
+                request -> request.getErrorResponse(Errors.CLUSTER_AUTHORIZATION_FAILED.exception())
+                        .data());
+
+        assertThat(backUp().exits(0).warnings()).singleElement().asString().contains("whether ACLs hide topics");
     }
 
     /** A position that is newer than the saved state would make an application skip the records in between. */
@@ -500,27 +537,93 @@ final class BackupSettingsCommandTest {
 
         assertThat(backUp().exits(0).err()).contains("1 instead of 3 groups");
 
-        shell.now = shell.now.plus(Duration.ofDays(31));
-        backUp().exits(0);
+        backUpDaily(31);
         assertThat(keptCopies()).map(path -> read(path).groups().size()).containsExactly(3);
-        shell.now = shell.now.plus(Duration.ofDays(1));
-        backUp().exits(0);
-        backUp().exits(0);
+        backUpDaily(1);
         assertThat(keptCopies()).isEmpty();
     }
 
-    @Test
-    void oneRunWithAClockThatIsAheadDeletesNoKeptCopy() {
+    private void backUpDaily(int days) {
+        for (int day = 0; day < days; day++) {
+            shell.now = shell.now.plus(Duration.ofDays(1));
+            backUp().exits(0);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {365, -365})
+    void runsWithAWrongClockDeleteNoKeptCopy(int days) {
         backUp().exits(0);
         shell.brokers.logRanges.put(ORDERS, new LogRange(0, 0, 0));
         backUp().exits(0);
 
-        for (int days : List.of(40, -40)) {
-            shell.now = shell.now.plus(Duration.ofDays(days));
-            backUp().exits(0);
+        for (int jump : List.of(days, -days)) {
+            shell.now = shell.now.plus(Duration.ofDays(jump));
+            assertThat(backUp().exits(0).warnings())
+                    .hasSize(jump < 0 ? 1 : 0)
+                    .allMatch(warning -> warning.contains("clock"));
+            for (int run = 0; run < 3; run++) {
+                assertThat(backUp().exits(0).warnings()).isEmpty();
+            }
 
             assertThat(keptCopies()).map(path -> logIn(path).end()).containsExactly(200L);
         }
+    }
+
+    @Test
+    void theRunsAndCopiesOfAClockThatWasAheadGoLikeAllOthers() {
+        shell.now = Shell.NOW.plus(Duration.ofDays(365));
+        backUp().exits(0);
+        shell.brokers.logRanges.put(ORDERS, new LogRange(0, 0, 0));
+        backUp().exits(0);
+        shell.now = Shell.NOW;
+
+        backUpDaily(43);
+
+        assertThat(new BackupRuns(file).dated()).allMatch(run -> run.takenAtMs() <= shell.now.toEpochMilli());
+    }
+
+    private Result seeAnotherConsoleConsumer() {
+        broker.groups.clear();
+        broker.groups.put("console" + shell.now.toEpochMilli(), 0L);
+        return backUp().exits(0);
+    }
+
+    @Test
+    void churnDisplacesNoKeptCopy() {
+        seeAnotherConsoleConsumer();
+        shell.brokers.logRanges.put(ORDERS, new LogRange(0, 0, 0));
+        backUp().exits(0);
+        Path named = keptCopies().get(0);
+        shell.brokers.logRanges.put(ORDERS, new LogRange(0, 0, 900));
+
+        for (int run = 0; run < 6; run++) {
+            seeAnotherConsoleConsumer();
+        }
+
+        assertThat(keptCopies()).hasSize(3).contains(named);
+    }
+
+    @Test
+    void whileThreeCopiesAreKeptTheWarningsCommandSavesThePreviousRun() throws Exception {
+        for (int run = 0; run < 4; run++) {
+            seeAnotherConsoleConsumer();
+        }
+        List<Path> copies = keptCopies();
+        Path previous = latestRun();
+        shell.brokers.logRanges.put(ORDERS, new LogRange(0, 0, 0));
+
+        String warning = backUp().exits(0).warnings().get(0);
+
+        assertThat(warning).contains("orders-0 ends at 0", "now: cp ");
+        Process copying = new ProcessBuilder("sh", "-c", warning.substring(warning.indexOf("now: cp ") + 5)).start();
+        assertThat(copying.onExit().get(1, TimeUnit.MINUTES).exitValue()).isZero();
+        for (int run = 0; run < 4; run++) {
+            seeAnotherConsoleConsumer();
+        }
+        assertThat(keptCopies()).isEqualTo(copies);
+        assertThat(previous).doesNotExist();
+        assertThat(logIn(Path.of(previous + ".saved")).end()).isEqualTo(200);
     }
 
     @ParameterizedTest
@@ -757,6 +860,39 @@ final class BackupSettingsCommandTest {
         assertThat(backUp().exits(1).err()).contains(run + " is the backup of cluster c,");
 
         assertThat(new BackupRuns(file).all()).containsExactly(run);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-30, 90})
+    void anotherClustersRunAmongOursNeitherGoesNorTakesAPlace(int seconds) throws IOException {
+        backUp().exits(0);
+        backUp().exits(0);
+        BackupRuns runs = new BackupRuns(file);
+        Path foreign = Files.writeString(
+                runs.nameOf(shell.now.plusSeconds(seconds).toEpochMilli()),
+                Files.readString(file).replace("\"clusterId\":\"c\"", "\"clusterId\":\"another\""));
+
+        for (int run = 0; run < 5; run++) {
+            assertThat(backUp().exits(0).warnings()).isEmpty();
+        }
+
+        assertThat(runs.all()).hasSize(4).contains(foreign);
+    }
+
+    @Test
+    void aRunThatWasKilledBeforeItsDatedCopyIsThinnedOutLikeAnyOther() throws IOException {
+        backUp().exits(0);
+        backUp().exits(0);
+        Path missing = latestRun();
+        Files.delete(missing);
+
+        backUp().exits(0);
+        assertThat(missing).exists();
+
+        for (int run = 0; run < 3; run++) {
+            backUp().exits(0);
+        }
+        assertThat(new BackupRuns(file).all()).hasSize(3);
     }
 
     /** Each bit says whether one of the files exists. */

@@ -7,56 +7,55 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which runs stay when the rule is applied after each of them. */
+/** Which runs stay when the rule is applied at each of them. */
 final class ThinningTest {
-    private static final long DAY_MS = Duration.ofDays(1).toMillis();
+    private static final long HOUR_MS = Duration.ofHours(1).toMillis();
+    private static final long DAY_MS = 24 * HOUR_MS;
 
     private final List<Run> runs = new ArrayList<>();
 
     private void runAt(long timeMs) {
-        runs.add(0, new Run(Path.of("run"), timeMs, null));
-        runs.removeAll(Thinning.surplus(runs, timeMs, run -> 0));
+        runs.add(0, new Run(Path.of("run"), Run.FIRST_SERIES, timeMs, null));
+        runs.removeAll(Thinning.surplus(runs));
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {7, 60, 1_440})
-    void aboutADozenRunsReachBackAMonth(int minutes) {
+    @ValueSource(ints = {7, 10, 45, 60, 360, 1_440})
+    void theLastThreeRunsStayAndTheLastOf24HoursSevenDaysAndFiveWeeks(int minutes) {
+        List<Long> all = new ArrayList<>();
         for (long now = 0; now < 60 * DAY_MS; now += minutes * 60_000L) {
             runAt(now);
+            all.add(now);
 
-            assertThat(runs).hasSizeLessThanOrEqualTo(14);
-            assertThat(runs.get(0).takenAtMs()).isEqualTo(now);
-            assertThat(now - runs.get(runs.size() - 1).takenAtMs())
-                    .isBetween(Math.min(now, 28 * DAY_MS - minutes * 60_000L), 35 * DAY_MS);
+            assertThat(runs.size()).isLessThanOrEqualTo(45);
+            assertThat(now - runs.get(runs.size() - 1).takenAtMs()).isLessThanOrEqualTo(36 * DAY_MS);
         }
+
+        Map.of(1L, 3, HOUR_MS, 24, DAY_MS, 7, 7 * DAY_MS, 5).forEach((period, count) -> {
+            TreeMap<Long, Long> lasts = new TreeMap<>();
+            all.forEach(time -> lasts.put(time / period, time));
+            assertThat(runs)
+                    .map(Run::takenAtMs)
+                    .containsAll(
+                            lasts.descendingMap().values().stream().limit(count).toList());
+        });
     }
 
     @Test
-    void aClockThatJumpsAheadAndBackDeletesLittle() {
-        for (long day = 0; day < 40; day++) {
-            runAt(day * DAY_MS);
+    void aLongPauseCostsOneRunOfEachKindAtMost() {
+        for (long hour = 0; hour < 40 * 24; hour++) {
+            runAt(hour * HOUR_MS);
         }
         int before = runs.size();
 
         runAt(4_000 * DAY_MS);
 
-        assertThat(runs).hasSizeGreaterThanOrEqualTo(before - 1);
-        assertThat(Thinning.surplus(runs, 40 * DAY_MS, run -> 0)).isEmpty();
-    }
-
-    @Test
-    void theNewestCopyStaysAndThenThoseWithTheMostLogsThatAreShorterNow() {
-        for (long time = 4; time > 0; time--) {
-            runs.add(new Run(Path.of("copy"), time, "1970-02-01"));
-        }
-
-        assertThat(Thinning.surplus(runs, 5, run -> 0)).map(Run::takenAtMs).containsExactly(1L);
-        assertThat(Thinning.surplus(runs, 5, run -> 4 - (int) run.takenAtMs()))
-                .map(Run::takenAtMs)
-                .containsExactly(3L);
+        assertThat(runs).hasSizeGreaterThanOrEqualTo(before + 1 - 3);
     }
 }

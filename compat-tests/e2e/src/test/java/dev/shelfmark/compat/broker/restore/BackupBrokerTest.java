@@ -211,7 +211,7 @@ class BackupBrokerTest {
                         .containsExactly(0L);
             });
             commit("billing", orders.partition(0), 0);
-            // These are enough to thin out every ordinary run but the hour's first.
+            // These are enough to thin out every ordinary run of this hour.
             for (int run = 0; run < 5; run++) {
                 lost.run(Step.BACKUP, RECORDS).exits(0);
             }

@@ -16,6 +16,7 @@ import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.restore.files.SettingsBackup;
+import dev.shelfmark.tool.support.cli.SameCommand;
 import dev.shelfmark.tool.support.cli.StoreHandle;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.cli.Workers;
@@ -30,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 
 /** Checks that a lost cluster's catalogue is complete and no longer in use, and reads it. */
 final class LostCatalogue {
@@ -78,7 +80,7 @@ final class LostCatalogue {
      *     catalogue itself shows otherwise
      * @param bucket the value to advise for {@code repair --bucket}
      */
-    void requireComplete(SettingsBackup backup, boolean vouchedFor, String bucket) {
+    void requireComplete(SettingsBackup backup, boolean vouchedFor, String bucket, CommandSpec command) {
         ClusterRecords.requireNoUnfinishedRestore(lost);
         ClusterStatus status = target.status(lost.clusterId());
         List<Problem> refusals = status.refusals().problemsOfCatalogue();
@@ -101,10 +103,26 @@ final class LostCatalogue {
             throw mayLackSegments(quarantine.get().text(), bucket);
         }
         if (!vouchedFor) {
+            requirePastDate(backup, command);
             throw mayLackSegments(
                     "it has not been compared with the bucket since the cluster last ran. For a rehearsal without --yes,"
                             + " or if Shelfmark does not know the bucket's layout, add --no-bucket-check",
                     bucket);
+        }
+    }
+
+    /** Another repair would not help, because it too would seem to precede the backup. */
+    private void requirePastDate(SettingsBackup backup, CommandSpec command) {
+        Instant takenAt = Instant.ofEpochMilli(backup.takenAtMs());
+        if (isPausedAfterRepair() && takenAt.isAfter(context.now())) {
+            throw CommandException.refused(
+                            "the backup is dated " + Formats.time(takenAt) + ", but it is only "
+                                    + Formats.time(context.now())
+                                    + ", so this machine's or the timer's clock is wrong, and the"
+                                    + " dates cannot show that the catalogue was compared with the bucket after the cluster last ran")
+                    .withSteps(List.of("If no broker of the cluster has run since the 'shelfmark repair' of "
+                            + Formats.time(lost.changedAt()) + ", confirm that:\n"
+                            + SameCommand.with(command, "--no-bucket-check")));
         }
     }
 

@@ -140,7 +140,7 @@ public final class RestoreClusterCommand extends ToolCommand {
         if (confirmation.isGiven()) {
             lost.requireSilence(silence);
         }
-        lost.requireComplete(request.backup(), noBucketCheck, bucketOf(request.nodes()));
+        lost.requireComplete(request.backup(), noBucketCheck, bucketOf(request.nodes()), spec());
         ClusterRestore restore = ClusterRestore.plan(lost, rows, request, context());
         if (choices.uploadedBefore == null) {
             restore.proposal().requireOneLog(spec());
@@ -211,7 +211,7 @@ public final class RestoreClusterCommand extends ToolCommand {
                     + clusterId + "; correct --cluster or --settings-backup");
         }
         if (!choices.trustBackup) {
-            new BackupChoice(new BackupRuns(backupFile), spec(), err()).requireNoBetterThan(backup);
+            BackupChoice.requireNoBetterThan(backup, new BackupRuns(backupFile), spec(), err());
         }
         return backup;
     }

@@ -55,7 +55,8 @@ final class TopicSelection {
                     "The backup may date from after the loss, because it lacks offsets that these topics had tiered by then",
                     shortenedInBackup(),
                     "Use an earlier backup (docs/guides/backup.md#choose-a-backup). If you have none, or know another"
-                            + " cause, such as an unclean election or a leader that did not answer the backup, add:\n"
+                            + " cause, such as an unclean election, a timer whose clock was ahead, or a leader that did not"
+                            + " answer the backup, add:\n"
                             + BackupChoice.TRUST);
         }
         remarks.stop(

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.restore.files;
 
+import com.google.common.primitives.Longs;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -29,7 +30,8 @@ public record BackupRuns(Path file) {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HHmmss.SSS'Z'", Locale.ROOT)
             .withResolverStyle(ResolverStyle.LENIENT)
             .withZone(ZoneOffset.UTC);
-    private static final String DATED = "(\\d{4}-\\d\\d-\\d\\dT\\d{6}\\.\\d{3}Z)(?:\\.kept-until-([\\d-]{10}))?";
+    private static final String DATED =
+            "(\\d{4}-\\d\\d-\\d\\dT\\d{6}\\.\\d{3}Z)(?:\\.series-(\\d{1,9}))?(?:\\.kept-until-([\\d-]{10}))?";
     private static final String OF_EARLIER_RELEASES = "incomplete|\\d{8}T\\d{6}\\.\\d{3}Z";
 
     /** Follows a symbolic link, unless it leads to a pipe, because the runs lie beside its target. */
@@ -44,53 +46,123 @@ public record BackupRuns(Path file) {
     /**
      * A file such as {@code settings.json.2026-05-03T101630.000Z}.
      *
+     * @param series grows whenever the clock has gone back since the previous run, so that the names still tell in which
+     *     order the runs were taken. A name shows its series from the second on.
      * @param keptUntil the last day of a copy that was kept because a later run had markedly less, or else null
      */
-    public record Run(Path path, long takenAtMs, @Nullable String keptUntil) {
+    public record Run(
+            Path path, int series, long takenAtMs, @Nullable String keptUntil) {
+        public static final int FIRST_SERIES = 1;
+
+        /** The order in which the runs were taken. */
+        public static final Comparator<Run> OLDEST_FIRST =
+                Comparator.comparingInt(Run::series).thenComparingLong(Run::takenAtMs);
+
+        public boolean isAfter(Run other) {
+            return OLDEST_FIRST.compare(this, other) > 0;
+        }
+
+        public boolean isKeptCopy() {
+            return keptUntil != null;
+        }
+
+        /** A date that is more than a month away comes from a wrong clock, and does not count. */
         public boolean isKeptAt(long timeMs) {
-            return keptUntil != null && keptUntil.compareTo(day(timeMs)) >= 0;
+            return keptUntil != null
+                    && keptUntil.compareTo(day(timeMs)) >= 0
+                    && keptUntil.compareTo(day(timeMs + KEPT_FOR_MS)) <= 0;
         }
     }
 
-    /** Returns the runs, newest first, without the files of earlier releases. */
+    /** Returns the runs, newest first, without the files of earlier releases. A kept copy precedes its original. */
     public List<Run> dated() {
         return matching(DATED)
                 .map(name -> new Run(
                         file.resolveSibling(name.group()),
+                        name.group(2) == null ? Run.FIRST_SERIES : Integer.parseInt(name.group(2)),
                         TIME.parse(name.group(1), Instant::from).toEpochMilli(),
-                        name.group(2)))
+                        name.group(3)))
+                .sorted(Run.OLDEST_FIRST.reversed())
+                .toList();
+    }
+
+    /** Returns those of the {@link #dated} runs whose first bytes show that they are this cluster's. */
+    public List<Run> datedOf(String clusterId) {
+        return dated().stream()
+                .filter(run -> clusterOf(run).equals(Optional.of(clusterId)))
+                .toList();
+    }
+
+    /** Returns the cluster that a run's first bytes name; empty if they cannot be read, or are damaged. */
+    public static Optional<String> clusterOf(Run run) {
+        return JsonFile.peek(run.path(), "clusterId");
+    }
+
+    /** Returns the files of releases before 0.11.0. One that does not tell its time counts as the oldest. */
+    public List<Run> undated() {
+        return matching(OF_EARLIER_RELEASES)
+                .map(name -> file.resolveSibling(name.group()))
+                .map(path -> new Run(
+                        path,
+                        Run.FIRST_SERIES,
+                        JsonFile.peek(path, "takenAtMs").map(Longs::tryParse).orElse(0L),
+                        null))
                 .toList();
     }
 
     /** Returns the runs of all releases. */
     public Stream<Path> all() {
-        return Stream.concat(matching(OF_EARLIER_RELEASES), matching(DATED))
-                .map(name -> file.resolveSibling(name.group()));
+        return matching(OF_EARLIER_RELEASES + "|" + DATED).map(name -> file.resolveSibling(name.group()));
     }
 
     private Stream<Matcher> matching(String suffix) {
-        String[] names = file.resolveSibling(".").toFile().list();
-        if (names == null) {
-            throw CommandException.usage("cannot list the directory of " + file + ", which has the other backups");
+        Pattern pattern = Pattern.compile(Pattern.quote(file.getFileName() + ".") + "(?:" + suffix + ")");
+        try (Stream<Path> files = Files.list(file.resolveSibling("."))) {
+            return files
+                    .map(path -> String.valueOf(path.getFileName()))
+                    .sorted(Comparator.reverseOrder())
+                    .map(pattern::matcher)
+                    .filter(Matcher::matches)
+                    .toList()
+                    .stream();
+        } catch (IOException e) {
+            throw CommandException.usage(
+                    "cannot list the directory of " + file + ", which has the other backups: " + FileErrors.reason(e),
+                    e);
         }
-        return Stream.of(names)
-                .sorted(Comparator.reverseOrder())
-                .map(Pattern.compile(Pattern.quote(file.getFileName() + ".") + "(?:" + suffix + ")")::matcher)
-                .filter(Matcher::matches);
     }
 
-    /** Returns the file whose name has this time. */
-    public Optional<Path> find(long takenAtMs) {
-        return all().filter(List.of(nameOf(takenAtMs), permanentNameOf(takenAtMs))::contains)
+    /** Returns the run of this time, other than a kept copy. */
+    public Optional<Run> find(long takenAtMs) {
+        return Stream.concat(dated().stream(), undated().stream())
+                .filter(run -> run.takenAtMs() == takenAtMs && !run.isKeptCopy())
                 .findFirst();
     }
 
-    public Path nameOf(long takenAtMs) {
-        return beside(TIME.format(Instant.ofEpochMilli(takenAtMs)));
+    /** Names a run that follows the others, whatever its time. */
+    public Run after(List<Run> newestFirst, long takenAtMs) {
+        if (newestFirst.isEmpty()) {
+            return run(Run.FIRST_SERIES, takenAtMs);
+        }
+        Run previous = newestFirst.get(0);
+        return run(previous.series() + (takenAtMs < previous.takenAtMs() ? 1 : 0), takenAtMs);
     }
 
-    public Path keptNameOf(long takenAtMs, long untilMs) {
-        return Path.of(nameOf(takenAtMs) + ".kept-until-" + day(untilMs));
+    public Run run(int series, long takenAtMs) {
+        String suffix = TIME.format(Instant.ofEpochMilli(takenAtMs));
+        return new Run(
+                beside(series == Run.FIRST_SERIES ? suffix : suffix + ".series-" + series), series, takenAtMs, null);
+    }
+
+    /** Returns the name of a run in the first series. */
+    public Path nameOf(long takenAtMs) {
+        return run(Run.FIRST_SERIES, takenAtMs).path();
+    }
+
+    /** Returns the name for a copy that is kept from now on. */
+    public Path keptNameOf(Run original, long nowMs) {
+        Path name = run(original.series(), original.takenAtMs()).path();
+        return name.resolveSibling(name.getFileName() + ".kept-until-" + day(nowMs + KEPT_FOR_MS));
     }
 
     /** Returns the name that 0.10.0 gave to its copies, which are never deleted. */
@@ -99,7 +171,7 @@ public record BackupRuns(Path file) {
     }
 
     public Path beside(String suffix) {
-        return Path.of(file + "." + suffix);
+        return file.resolveSibling(file.getFileName() + "." + suffix);
     }
 
     private static String day(long timeMs) {

@@ -24,6 +24,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.apache.commons.io.input.TeeInputStream;
 
 /** Reads and writes a {@link SettingsBackup} or a {@link Plan}. */
@@ -124,6 +125,25 @@ public final class JsonFile {
             throw tooLarge(file, limit);
         }
         return version;
+    }
+
+    /** Returns a value from the beginning of a file without reading the rest; empty if the file does not yield one. */
+    static Optional<String> peek(Path file, String key) {
+        try (InputStream in = Files.newInputStream(file);
+                JsonParser json = CURRENT.createParser(in)) {
+            json.nextToken();
+            for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+                json.nextToken();
+                if (name.equals(key)) {
+                    return Optional.ofNullable(json.getValueAsString());
+                }
+                json.skipChildren();
+            }
+            return Optional.empty();
+        } catch (IOException unreadable) {
+            // Whoever needs the file's contents reports what is wrong with it.
+            return Optional.empty();
+        }
     }
 
     private static CommandException tooLarge(Path file, int limit) {

@@ -25,6 +25,17 @@ public final class Shrinkage {
      */
     public static List<String> of(SettingsBackup backup, SettingsBackup other, boolean withGroups) {
         List<String> found = new ArrayList<>();
+        List<String> shorter = shorterLogs(backup, other);
+        if (!shorter.isEmpty()) {
+            found.add("shorter logs (" + Formats.some(shorter) + ")");
+        }
+        found.addAll(ofCounts(backup, other, withGroups));
+        return found;
+    }
+
+    /** Like {@link #of}, but ignores the lengths of the logs. */
+    public static List<String> ofCounts(SettingsBackup backup, SettingsBackup other, boolean withGroups) {
+        List<String> found = new ArrayList<>();
         Map<String, Integer> records = new HashMap<>();
         backup.topics()
                 .forEach(topic -> records.put(topic.name(), topic.records().size()));
@@ -32,26 +43,12 @@ public final class Shrinkage {
             int saved = records.getOrDefault(theirs.name(), 0);
             addIfHalved(found, saved, theirs.records().size(), "records of " + theirs.name());
         }
-        List<String> shorter = shorterLogs(backup, other);
-        if (!shorter.isEmpty()) {
-            found.add("shorter logs (" + Formats.some(shorter) + ")");
-        }
         compare(found, backup.topicsById().keySet(), other.topicsById().keySet(), "topics");
         if (withGroups) {
             compare(found, withOffsets(backup.groups()), withOffsets(other.groups()), "groups");
             compare(found, withOffsets(backup.shareGroups()), withOffsets(other.shareGroups()), "share groups");
         }
         return found;
-    }
-
-    /** Counts the other run's logs that are shorter in {@code backup}, or all if the controllers have lost every topic. */
-    public static int lostLogs(SettingsBackup backup, SettingsBackup other) {
-        return Collections.disjoint(
-                        backup.topicsById().keySet(), other.topicsById().keySet())
-                ? other.topics().stream()
-                        .mapToInt(topic -> topic.partitions().size())
-                        .sum()
-                : shorterLogs(backup, other).size();
     }
 
     /** Returns a phrase for each log that ends earlier in {@code backup} than in the other one. */

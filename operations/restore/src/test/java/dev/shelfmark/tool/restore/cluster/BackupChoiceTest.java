@@ -18,17 +18,20 @@ import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
 import dev.shelfmark.tool.restore.files.BackupRuns;
-import dev.shelfmark.tool.restore.files.SettingsBackup;
+import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.kafka.BrokerStandIn;
 import dev.shelfmark.tool.support.kafka.LogRange;
+import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.OffsetKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -43,6 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A timer saves a cluster through good and bad times, and then {@code restore cluster} is given its file. */
 final class BackupChoiceTest {
@@ -64,6 +68,7 @@ final class BackupChoiceTest {
 
     private boolean isInOutage;
     private int names;
+    private long revision = 1;
 
     BackupChoiceTest(@TempDir Path directory) throws IOException {
         this.directory = directory;
@@ -122,7 +127,13 @@ final class BackupChoiceTest {
 
     private Result restore(Path backup, String... more) {
         shell.cluster(new ClusterRecord(
-                Shell.CLUSTER, ClusterState.RECOVERING, 2, shell.now, "ada", "", CatalogueCondition.RECOVERED));
+                Shell.CLUSTER,
+                ClusterState.RECOVERING,
+                ++revision,
+                shell.now,
+                "ada",
+                "",
+                CatalogueCondition.RECOVERED));
         return shell.runConfigured(
                 List.of(
                         "restore cluster --cluster " + Shell.CLUSTER,
@@ -175,7 +186,7 @@ final class BackupChoiceTest {
 
         Result stop = restore(file);
 
-        assertThat(stop.err()).containsIgnoringWhitespaces("has 1 instead of 3 groups");
+        assertThat(stop.err()).containsIgnoringWhitespaces("had 1 instead of 3 groups");
         assertThat(commands(stop))
                 .map(command -> follow(command).exits(0).err())
                 .satisfiesExactly(
@@ -247,6 +258,167 @@ final class BackupChoiceTest {
         backUp();
 
         assertThat(restore(file).exits(exit).err()).contains(exit == 0 ? "groups: 1" : "Or use");
+    }
+
+    @Test
+    void logsThatHaveGrownInANewerIncompleteRunAreNoReasonToStop() {
+        backUp();
+        end += 100;
+        isInOutage = true;
+        backUp();
+
+        assertThat(restore(file).exits(0).err()).contains("groups: 3");
+    }
+
+    @Test
+    void aNewerIncompleteRunWithTwiceTheTopicsIsOffered() {
+        backUp();
+        broker.leaders.put("payments", List.of(1));
+        shell.logEnd("payments", 0, 0);
+        isInOutage = true;
+        backUp();
+        long newestMs = backUp();
+
+        assertThat(commands(restore(file)))
+                .hasSize(2)
+                .last()
+                .asString()
+                .contains(new BackupRuns(file).nameOf(newestMs).toString());
+    }
+
+    /** A directory of copies that have been collected elsewhere has every run, and perhaps no kept copy. */
+    @Test
+    void hundredsOfRunsLeaveOneChoiceForEachDrop() throws IOException {
+        BackupRuns runs = new BackupRuns(file);
+        long firstMs = backUp();
+        String first = Files.readString(file);
+        for (int hour = 1; hour <= 720; hour++) {
+            long timeMs = firstMs + Duration.ofHours(hour).toMillis();
+            long endThen = hour <= 696 ? 1_000 + hour : hour - 400;
+            shell.now = Instant.ofEpochMilli(timeMs);
+            Files.writeString(
+                    runs.nameOf(timeMs),
+                    first.replace("" + firstMs, "" + timeMs).replace("\"end\":200", "\"end\":" + endThen));
+        }
+        Files.copy(runs.nameOf(shell.now.toEpochMilli()), file, StandardCopyOption.REPLACE_EXISTING);
+
+        Result stop = restore(file);
+
+        assertThat(commands(stop).size()).isEqualTo(2);
+        assertThat(followTheLast(stop).exits(0).err()).contains("backup of 2026-06-01 10:16:30");
+    }
+
+    @Test
+    void groupsThatVanishDuringAnOutageAreADropAlthoughNoCopyWasKept() throws IOException {
+        backUp();
+        shell.now = shell.now.plus(Duration.ofHours(1));
+        isInOutage = true;
+        backUp();
+        isInOutage = false;
+        Map<String, Long> groups = Map.copyOf(broker.groups);
+        broker.groups.clear();
+        backUp();
+        BackupRuns runs = new BackupRuns(file);
+        for (BackupRuns.Run run : runs.dated()) {
+            if (run.keptUntil() != null) {
+                Files.delete(run.path());
+            }
+        }
+        broker.groups.putAll(groups);
+        backUp();
+
+        assertThat(followTheLast(restore(file)).exits(0).err()).contains("backup of 2026-05-03 10:16:30");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, -1, 8_760, -8_760})
+    void aClockThatWasWrongForAWhileIsNoDropAndHidesNone(int hours) {
+        for (int jump : List.of(0, hours, -hours)) {
+            shell.now = shell.now.plus(Duration.ofHours(jump));
+            end += 100;
+            backUp();
+        }
+        restore(file).exits(0);
+        long lastGoodMs = backUp();
+        loseDisks();
+        backUp();
+
+        Result stop = restore(file);
+
+        assertThat(stop.err()).containsIgnoringWhitespaces("The timer's clock was wrong");
+        assertThat(commands(stop)).hasSize(2);
+        assertThat(followTheLast(stop).exits(0).err())
+                .contains("backup of " + Formats.time(Instant.ofEpochMilli(lastGoodMs)));
+    }
+
+    @Test
+    void aLastRunThatIsDatedAheadNamesTheClockAndAWayOn() {
+        shell.now = shell.now.plus(Duration.ofHours(1));
+        backUp();
+        shell.now = Shell.NOW;
+        shell.brokers = new MemoryBrokers("another", 1);
+
+        Result stop = restore(file);
+
+        assertThat(stop.err()).containsIgnoringWhitespaces("clock is wrong");
+        assertThat(followTheLast(stop).exits(0).err()).contains("groups: 3");
+    }
+
+    /** Copies the files that a release has written. The README beside them tells what the cluster went through. */
+    private void unpack(String recording) throws Exception {
+        Path recorded = Path.of(Objects.requireNonNull(getClass().getResource("/backups/" + recording))
+                .toURI());
+        try (Stream<Path> files = Files.list(recorded)) {
+            for (Path each : files.toList()) {
+                Files.copy(each, directory.resolve(each.getFileName()));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0.10.0", "0.11.0"})
+    void theLastRunBeforeALossThatAnEarlierReleaseSawIsOfferedAfterAWeekOfOurRuns(String release) throws Exception {
+        unpack(release + "/after-a-loss");
+        end = 2_000;
+
+        for (int day = 0; day < 7; day++) {
+            shell.now = shell.now.plus(Duration.ofDays(1));
+            backUp();
+        }
+
+        assertThat(commands(restore(file)))
+                .map(command -> follow(command).exits(0).err())
+                .satisfiesExactly(
+                        plan -> assertThat(plan).contains("backup of 2026-05-10"),
+                        plan -> assertThat(plan).contains("backup of 2026-05-02 10:35:30", "groups: 9"),
+                        plan -> assertThat(plan).contains("backup of 2026-05-02 11:35:30", "groups: 3"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.10.0, 0", "0.11.0, -1"})
+    void anEarlierReleasesDirectoryLeadsToTheLastRunBeforeTheLoss(String release, int choice) throws Exception {
+        unpack(release + "/after-a-loss");
+
+        List<String> commands = commands(restore(file));
+
+        assertThat(follow(commands.get(Math.floorMod(choice, commands.size())))
+                        .exits(0)
+                        .err())
+                .contains("backup of 2026-05-02 11:35:30");
+    }
+
+    @Test
+    void theRunsThatAnEarlierReleaseDatedAYearAheadAreNoLossAndTheClockIsNamed() throws Exception {
+        unpack("0.11.0/wrong-clock");
+        restore(file).exits(0);
+        end = 2_000;
+
+        backUp();
+
+        // From now on they pass for older runs, but still seem to follow those that 0.11.0 took after them.
+        Result stop = restore(file);
+        assertThat(stop.err()).containsIgnoringWhitespaces("The timer's clock was wrong");
+        assertThat(follow(commands(stop).get(0)).exits(0).err()).contains("backup of 2026-05-03 10:16:30");
     }
 
     @Test
@@ -344,67 +516,52 @@ final class BackupChoiceTest {
     @Tag("integration")
     @ParameterizedTest
     @MethodSource("seeds")
-    void aRestoreUsesARunFromBeforeTheLossOrStops(int seed) {
+    void aRestoreOffersARunFromAtMostAnHourBeforeTheLossWhateverTheChurn(int seed) {
         Random random = new Random(seed * 7_919L);
-        // A quiet log stays shorter after the loss. Without one, all logs may grow back.
-        boolean hasQuietLog = seed % 3 > 0;
-        if (hasQuietLog) {
-            broker.leaders.put("quiet", List.of(1));
-            shell.logEnd("quiet", 0, 10_000);
-        }
+        // This log stays shorter after the loss, whereas the others may grow back.
+        broker.leaders.put("quiet", List.of(1));
+        shell.logEnd("quiet", 0, 10_000);
         long lastGoodMs = backUp();
-        for (int run = random.nextInt(20); run > 0; run--) {
+        for (int run = random.nextInt(4, 20); run > 0; run--) {
             live(random);
-            if (random.nextInt(3) == 0) {
-                shrink(random);
-            }
             if (!isInOutage && end >= tieredEnd + 100) {
                 tier();
             }
             lastGoodMs = backUp();
         }
-        long lossMs = lastGoodMs + 1;
         loseDisks();
         shell.logEnd("quiet", 0, 0);
-        // Once all logs have grown back, the three newest copies stay, and an outage's last run may need one of them.
-        int shrinkings = hasQuietLog ? Integer.MAX_VALUE : 1;
-        int runsAfterTheLoss = random.nextInt(15);
-        for (int run = 0; run < runsAfterTheLoss; run++) {
-            // The first run must find the log still shorter, or nothing tells that it was emptied.
-            long shorter = random.nextInt(100);
+        for (int run = random.nextInt(25); run > 0; run--) {
             live(random);
-            end = run == 0 ? shorter : end;
-            if (run > 0 && random.nextInt(4) > 0 && shrinkings-- > 0) {
-                shrink(random);
-            }
             backUp();
         }
 
-        BackupRuns runs = new BackupRuns(file);
-        assertThat(runs.dated())
-                .hasSizeLessThanOrEqualTo(18)
-                .map(BackupRuns.Run::takenAtMs)
-                .contains(lastGoodMs);
         Result result = restore(file);
-        SettingsBackup named = BackupRuns.read(file);
-        if (result.exit() == 0) {
-            assertThat(named.takenAtMs()).isLessThan(lossMs);
-        } else if (named.takenAtMs() > lossMs) {
-            String lastGood = runs.nameOf(lastGoodMs).toString();
-            assertThat(commands(result))
-                    .filteredOn(command -> command.contains(lastGood))
-                    .singleElement()
-                    .satisfies(command ->
-                            follow(command + " --accept-incomplete-backup").exits(0));
-        } else {
-            follow(commands(result).get(0)).exits(0);
+
+        if (BackupRuns.read(file).takenAtMs() <= lastGoodMs) {
+            (result.exit() == 0 ? result : follow(commands(result).get(0))).exits(0);
+            return;
         }
+        long lossMs = lastGoodMs;
+        BackupRuns.Run best = new BackupRuns(file)
+                .dated().stream()
+                        .filter(run -> run.takenAtMs() <= lossMs)
+                        .findFirst()
+                        .orElseThrow();
+        assertThat(Duration.ofMillis(lossMs - best.takenAtMs())).isLessThan(Duration.ofHours(1));
+        assertThat(commands(result))
+                .filteredOn(command -> command.contains(best.path().toString()))
+                .singleElement()
+                .satisfies(command ->
+                        follow(command + " --accept-incomplete-backup").exits(0));
     }
 
-    /** Lets time pass, in which clients write, commit and create topics, and an outage may begin or end. */
+    /** Lets time pass, in which clients write, commit, and create and delete topics, and an outage may begin or end. */
     private void live(Random random) {
-        shell.now =
-                shell.now.plus(Duration.ofMinutes(List.of(1, 60, 1_440, 3_000).get(random.nextInt(4))));
+        shell.now = shell.now.plus(Duration.ofMinutes(19));
+        if (random.nextBoolean()) {
+            shrink(random);
+        }
         end += random.nextInt(150);
         isInOutage = random.nextInt(isInOutage ? 2 : 5) == 0;
         if (random.nextBoolean()) {

@@ -60,17 +60,6 @@ final class ShrinkageTest {
                 .containsExactly("none of the same topics");
     }
 
-    /** Otherwise, later warnings would displace the kept copy from before the loss of the controllers. */
-    @Test
-    void allLogsAreLostIfNoTopicIsLeftButNoneWithADeletedTopic() {
-        SettingsBackup before = backup("", "", topic("orders", "1", 0), topic("payments", "2", 0));
-
-        assertThat(Shrinkage.lostLogs(backup("", "", topic("orders", "3", 0)), before))
-                .isEqualTo(2);
-        assertThat(Shrinkage.lostLogs(backup("", "", topic("orders", "1", 0)), before))
-                .isZero();
-    }
-
     @Test
     void savedRecordsCountByTheirTopicsName() {
         SettingsBackup before = backup("", "", topic("orders", "1", 0), topic("_schemas", "2", 10));

@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -18,8 +20,8 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * An output file of a command. The constructor fails if the file cannot be written, so create this object before doing
@@ -28,6 +30,8 @@ import java.util.stream.Stream;
  * @param option the option that names the file, for error messages
  */
 public record ResultFile(String option, Path file) {
+    private static final String PREFIX = ".shelfmark-";
+    private static final String SUFFIX = ".tmp";
 
     /** Produces the contents of a file. */
     public interface Content {
@@ -67,18 +71,36 @@ public record ResultFile(String option, Path file) {
         replace(content, "rw-rw-rw-");
     }
 
-    /** Replaces the file atomically with one that only its owner can read. */
+    /** Replaces the file atomically with one that only its owner can read, and that survives a power loss. */
     public void writePrivately(Content content) {
         replace(content, "rw-------");
+        // Only the operating system's own file system has directories that can be opened, and not on Windows.
+        if (file.getFileSystem().equals(FileSystems.getDefault()) && File.separatorChar == '/') {
+            try (FileChannel entries = FileChannel.open(directory())) {
+                entries.force(true);
+            } catch (IOException e) {
+                throw cannotWrite(e);
+            }
+        }
     }
 
-    /** Returns the temporary files in the directory that are so old that their command must have been killed. */
-    public Stream<Path> leftovers(long nowMs) {
-        return Stream.ofNullable(file.resolveSibling(".").toFile().listFiles())
-                .flatMap(Stream::of)
-                .filter(other -> other.getName().matches("\\.shelfmark-\\d+\\.tmp")
-                        && nowMs - other.lastModified() > Duration.ofDays(1).toMillis())
-                .map(File::toPath);
+    private CommandException cannotWrite(IOException e) {
+        return CommandException.usage(option + ": cannot write " + file + ": " + FileErrors.reason(e), e);
+    }
+
+    /** Deletes the temporary files in the directory that are so old that their command must have been killed. */
+    public void deleteLeftovers(Instant now) throws IOException {
+        try (DirectoryStream<Path> temporary = Files.newDirectoryStream(directory(), PREFIX + "[0-9]*" + SUFFIX)) {
+            for (Path other : temporary) {
+                if (Files.getLastModifiedTime(other).toInstant().isBefore(now.minus(Duration.ofDays(1)))) {
+                    Files.deleteIfExists(other);
+                }
+            }
+        }
+    }
+
+    private Path directory() {
+        return file.resolveSibling(".");
     }
 
     /**
@@ -112,8 +134,7 @@ public record ResultFile(String option, Path file) {
                 mode.retainAll(Files.getPosixFilePermissions(file));
             }
 
-            Path next = Files.createTempFile(
-                    file.resolveSibling("."), ".shelfmark-", ".tmp", PosixFilePermissions.asFileAttribute(mode));
+            Path next = Files.createTempFile(directory(), PREFIX, SUFFIX, PosixFilePermissions.asFileAttribute(mode));
             try (FileChannel channel = FileChannel.open(next, StandardOpenOption.WRITE)) {
                 keepGroup(next);
                 content.writeTo(Channels.newOutputStream(channel));
@@ -127,7 +148,7 @@ public record ResultFile(String option, Path file) {
                 Files.deleteIfExists(next);
             }
         } catch (IOException e) {
-            throw CommandException.usage(option + ": cannot write " + file + ": " + FileErrors.reason(e), e);
+            throw cannotWrite(e);
         }
     }
 }

@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.OptionalLong;
 import java.util.stream.LongStream;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +30,23 @@ final class ResultFileTest {
 
         assertThat(file).hasContent("old");
         assertThat(directory.toFile().list()).containsExactly("result");
+    }
+
+    @Test
+    void aPrivateFilesNameIsSyncedToo(@TempDir Path directory) throws IOException {
+        Path events = directory.resolve("events.jfr");
+        try (Recording recording = new Recording()) {
+            recording.enable("jdk.FileForce").withoutThreshold();
+            recording.start();
+
+            new ResultFile("--file", directory.resolve("result")).writePrivately(out -> out.write('a'));
+
+            recording.dump(events);
+        }
+
+        assertThat(RecordingFile.readAllEvents(events))
+                .map(event -> event.getString("path"))
+                .contains(directory.resolve(".").toString());
     }
 
     @Test
