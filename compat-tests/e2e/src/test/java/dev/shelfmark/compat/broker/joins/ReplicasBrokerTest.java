@@ -152,7 +152,7 @@ final class ReplicasBrokerTest {
                     assertThat(migrationsAdvice()).contains("do not restart any broker", "lost-file-0 on broker 2");
                     assertThat(rollback().exits(1).output()).contains("keep the plugin", "lost-file-0 on broker 2");
                 }
-                cureDespiteAKillAndAStall();
+                cureDespiteAKillAndAStall(store);
             } finally {
                 isLoaded.set(false);
                 load.join();
@@ -311,7 +311,7 @@ final class ReplicasBrokerTest {
                 .toList();
     }
 
-    private void cureDespiteAKillAndAStall() {
+    private void cureDespiteAKillAndAStall(Map<String, String> store) {
         System.out.println(as(OPERATOR).run("replicas", "--cure").exits(1).output());
         joins.broker().storage().of("lost-file").failAt(StoragePoint.BEFORE_INDEX_READ);
         ShelfmarkCommand.Run killed = as(OPERATOR).start("replicas", "--cure", "--yes");
@@ -327,9 +327,13 @@ final class ReplicasBrokerTest {
         eventually(
                 "the stalled replica to go",
                 () -> assertThat(assignments().get("lost-file")).containsExactly(1, 3));
+        String check = "check --no-probe --only UNFINISHED_CURE --output csv --columns topic,partition,kind";
+        assertThat(rows(as(Scram.ADMIN, store).run(check.split(" ", -1))))
+                .containsExactly("lost-file,0,UNFINISHED_CURE");
 
         joins.correctAccess(topic("lost-file"));
         cure().exits(0);
+        as(Scram.ADMIN, store).run(check.split(" ", -1)).exits(0);
     }
 
     private ShelfmarkCommand.Result cure() {
