@@ -115,7 +115,11 @@ final class AuditViewsTest {
                         "set enable_seqscan = off",
                         "explain verbose select * from shelfmark_audit.segments where state = 'COPY_SEGMENT_STARTED'"));
 
-        assertThat(plan).containsOnlyOnce("on shelfmark.segment").contains("segment_unfinished_start");
+        assertThat(plan.lines().filter(line -> line.contains("on shelfmark.segment ")))
+                .as("apart from the count of a partition that a repair has locked")
+                .filteredOn(line -> !line.contains("shelfmark.segment locked"))
+                .hasSize(1);
+        assertThat(plan).contains("segment_unfinished_start");
         assertThat(plan).as("the inlined functions").contains("uuid_send(", "to_timestamp(");
     }
 

@@ -177,6 +177,15 @@ final class QuarantinedViewsTest {
         assertThat(asAuditor(database, OF_ORDERS)).containsExactly("2");
     }
 
+    /** A broker lists a damaged partition as locked as soon as the repair has begun. */
+    @Test
+    void aRepairsLockDoesNotHideAMissingRow() throws IOException {
+        database.execute("delete from shelfmark.segment");
+        quarantine(Quarantine.underRepair(100));
+
+        assertTheDocumentedQueriesFail();
+    }
+
     @Test
     void aReaderOfTheViewsAloneNeedsNoFurtherPrivilege() throws SQLException {
         database.execute("revoke all on all tables in schema shelfmark from auditor;"

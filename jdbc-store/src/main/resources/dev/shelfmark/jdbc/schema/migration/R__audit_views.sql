@@ -75,13 +75,13 @@ end
 $$;
 comment on function allow_outdated(text) is 'Fails with a message that names the cluster, unless the setting shelfmark.show_outdated is on.';
 
--- The rule must agree with CoordinationState.quarantines and Quarantine.endsAt. A repair's lock does not count, because the
--- rows of a locked partition are as good as they were before. The partition may have lost its summary too, so the topic's name
--- can also come from the broker. If a broker has more quarantines than it can list, any partition may be among them.
+-- The rule must agree with CoordinationState.quarantines and Quarantine.endsAt. A repair's lock does not count by itself.
+-- However, brokers list a damaged partition as locked once its repair has begun, so we count the rows of a locked one.
+-- The partition may have lost its summary too, so the topic's name can also come from the broker.
+-- If a broker has more quarantines than it can list, any partition may be among them.
 create or replace view quarantined_partition as
 select b.cluster_id, q.topic collate "C" as topic, textual_id(q.topic_id) as topic_id, q.partition
 from broker_coordination b
-join catalogue_id c on c.cluster_id = b.cluster_id and c.id = b.status_catalogue_id
 cross join lateral (
   select coalesce(p.topic_name, listed.topic_name) as topic, listed.topic_id, listed.partition
   from unnest(b.quarantine_topic_ids, b.quarantine_partitions, b.quarantine_topic_names, b.quarantine_causes, b.quarantine_required_versions)
@@ -89,12 +89,16 @@ cross join lateral (
   left join topic_partition p on (p.cluster_id, p.topic_id, p.partition) = (b.cluster_id, listed.topic_id, listed.partition)
   where (listed.cause = 'lost_commits' and coalesce(p.version, 0) < listed.required_version)
      or (listed.cause = 'damaged' and b.registration_state = 'running')
+     or (listed.cause = 'under_repair' and coalesce(p.version, 0) < listed.required_version
+         and coalesce(p.live_segments, 0) <> (select count(*) from segment locked
+                                              where locked.partition_id = p.partition_id and locked.deleted_at is null))
   union all
   select p.topic_name, p.topic_id, p.partition
   from topic_partition p
   where p.cluster_id = b.cluster_id and b.quarantine_omitted > 0 and b.registration_state = 'running'
 ) q
-where b.quarantine_topic_ids is not null or b.quarantine_omitted > 0;
+where (b.quarantine_topic_ids is not null or b.quarantine_omitted > 0)
+  and b.status_catalogue_id = (select c.id from catalogue_id c where c.cluster_id = b.cluster_id);
 comment on view quarantined_partition is 'The partitions that brokers have quarantined for missing or unreadable rows, for which the views for audits fail.';
 
 -- A missing row cannot fail a query, so each view begins with a branch that calls this function for every quarantined partition.
