@@ -333,7 +333,9 @@ public final class RetentionCycles {
      */
     private String warnOfUnknownLogStart(TopicIdPartition partition, String cause) {
         String warning = "the plugin cannot be sure of the log start offset of " + partition.topicPartition() + " ("
-                + cause + "). If deletions fail, retention by size may delete more than retention.bytes requires";
+                + cause
+                + "). If deletions fail, retention by size may delete more than retention.bytes requires. If the"
+                + " log's files cannot be read, a leader that has returned with an empty disk also deletes all tiered records";
         warnings.log(LocalLogs.class, omitted -> LOG.warn("Cluster {}: {}", clusterId, warning));
         return warning;
     }
@@ -415,6 +417,7 @@ public final class RetentionCycles {
         return Optional.ofNullable(firstUnknownThread.get())
                 .map(name -> "Kafka runs retention or deletes topics on the thread '" + name
                         + "', whose name this release of Shelfmark does not know. If deletions fail, retention by size"
-                        + " may delete too much, as it does with Kafka's own manager. Upgrade Shelfmark");
+                        + " may delete too much, as it does with Kafka's own manager, and a leader that has returned with"
+                        + " an empty disk deletes all tiered records. Upgrade Shelfmark");
     }
 }
