@@ -73,14 +73,17 @@ final class LossCheck {
                 tiered.stream()
                         .filter(each -> EarlyExpiry.isLimited(topics.get(each.topicId())))
                         .toList());
+        EarlierLogs earlierLogs = new EarlierLogs(run.kafka, tiered);
         OverlapSearch search = new OverlapSearch();
         counted.readEach(tiered, (partition, segments) -> {
+            earlierLogs.add(partition, segments);
             revived.add(partition, segments);
             search.add(partition, segments);
         });
 
         List<Obstacle> found = new ArrayList<>();
         hiddenTopics(all, topics).ifPresent(found::add);
+        earlierLogs.obstacle().ifPresent(found::add);
         // By default, that is four of Kafka's retention cycles.
         revived.await(isAccepted ? Duration.ZERO : run.options.deadline().multipliedBy(2), catchUp)
                 .ifPresent(found::add);

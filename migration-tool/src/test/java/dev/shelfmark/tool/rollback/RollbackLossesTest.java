@@ -596,6 +596,31 @@ class RollbackLossesTest extends MigratedOrders {
     }
 
     @Test
+    void anEarlierLogStopsItUntilItIsGivenUp() {
+        List<SegmentRecord> earlier = List.of(tier(0, 9), tier(10, 19));
+        shell.logStart("orders", 0, 0, 3);
+
+        assertThat(rollback("--dry-run", "--output=json").exits(1).out()).contains("EARLIER_LOG");
+        assertThat(assertStopped(rollback())).contains("orders-0 (20 offsets in 2 segments)", "lost-disks.md");
+
+        earlier.forEach(row -> rows.put(AuditFixture.copy(row, SegmentState.DELETE_SEGMENT_FINISHED, 0)));
+        rollback().exits(0);
+    }
+
+    @Test
+    void theRemovalOfThePluginIsNotAdvisedWhileItKeepsAnEarlierLog() {
+        tier(0, 9);
+        rollback().exits(0);
+        shell.logStart("orders", 0, 0, 3);
+
+        Result again = rollback().exits(1);
+
+        assertThat(again.nextSteps()).isEmpty();
+        assertThat(again.err()).contains("would at once delete the earlier log of orders-0");
+        assertThat(lastLine(rollback(EMERGENCY).exits(0))).contains("remove the plugin");
+    }
+
+    @Test
     void aTopicThatThisLoginCannotSeeStopsIt() {
         tier(0, 9);
         shell.brokers.hidden.add("orders");

@@ -53,6 +53,7 @@ public record Obstacle(
         HIDDEN_OFFSETS,
         SECOND_COPIES,
         EXPIRED_ROWS,
+        EARLIER_LOG,
         LATE_REPLICAS,
         PARTITION_WITHOUT_LEADER,
         BROKER_DOWN,

@@ -55,7 +55,8 @@ record PartitionFacts(
                 .map(Finding::cause)
                 .anyMatch(cause -> cause == FindingCause.SUMMARY_MISMATCH || cause == FindingCause.UNREADABLE_ROW);
         Set<String> outsideLog = findings.stream()
-                .filter(finding -> finding.kind() == FindingType.OUTSIDE_LOG)
+                .filter(finding ->
+                        finding.kind() == FindingType.OUTSIDE_LOG || finding.kind() == FindingType.EARLIER_LOG)
                 .flatMap(finding -> Stream.ofNullable(finding.segmentId()))
                 .collect(Collectors.toSet());
         List<SegmentRecord> live = rows.live().stream()

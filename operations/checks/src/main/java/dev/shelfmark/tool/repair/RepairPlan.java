@@ -13,6 +13,7 @@ import dev.shelfmark.tool.check.snapshot.KnownTopic;
 import dev.shelfmark.tool.support.cluster.ClusterIdentity;
 import dev.shelfmark.tool.support.cluster.StaleOffsets;
 import dev.shelfmark.tool.support.console.Shell;
+import dev.shelfmark.tool.support.log.EarlierLog;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -59,15 +60,31 @@ record RepairPlan(
                 && (areLossesExpected || policy.acceptsDataLoss());
     }
 
-    /** Whether finished rows remain whose segments the bucket or the brokers' log lacks. */
+    /** Whether finished rows remain whose segments the bucket or the brokers' log lacks, and that the operator must decide on. */
     boolean hasRowsToGiveUp() {
-        return losses.stream().anyMatch(cause -> cause.remedy() == Remedy.RETIRE);
+        return hasUnreadableRows() || hasUnacceptedEarlierLog();
+    }
+
+    private boolean hasUnreadableRows() {
+        return losses.stream().anyMatch(cause -> cause.remedy() == Remedy.RETIRE && cause != FindingCause.EARLIER_LOG);
+    }
+
+    /** No consumer gets stuck at an earlier log, but the brokers of a clone that began with empty disks show one too. */
+    private boolean hasUnacceptedEarlierLog() {
+        return losses.contains(FindingCause.EARLIER_LOG) && !policy.acceptsDataLoss();
     }
 
     /** Explains why tiered storage must remain paused after the repair, or returns empty if it may resume. */
     Optional<String> reasonToStayPaused(ConsistencyChecker checker) {
         String omissions = String.join("; ", summary.warnings());
-        if (hasRowsToGiveUp()) {
+        if (hasUnacceptedEarlierLog()) {
+            return Optional.of(
+                    "the brokers' logs have started again, so they lack records that the catalogue has. First "
+                            + ClusterIdentity.CHECK_FIRST
+                            + ". If the brokers have lost their disks, add --accept-data-loss "
+                            + checker.clusterId() + ", which keeps the earlier log (" + EarlierLog.GUIDE + ")");
+        }
+        if (hasUnreadableRows()) {
             return Optional.of(
                     "consumers would get stuck at segments that they cannot read. First " + ClusterIdentity.CHECK_FIRST
                             + ". Then restore the missing objects or disks. To give up their records instead, add --retire "

@@ -16,6 +16,7 @@ import dev.shelfmark.tool.support.cluster.ClusterIdentity;
 import dev.shelfmark.tool.support.cluster.StaleOffsets;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.Shell;
+import dev.shelfmark.tool.support.log.EarlierLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -265,6 +266,9 @@ final class RepairRun implements AutoCloseable {
             String rescue = table.counts().containsKey(FindingCause.DELETED_TOPIC)
                     ? "if a topic was lost rather than deleted, first save its records with 'shelfmark restore topic'; "
                     : "";
+            if (table.counts().containsKey(FindingCause.EARLIER_LOG)) {
+                rescue += "first bring back the records of each earlier log (" + EarlierLog.GUIDE + "); ";
+            }
             session.print(rescue + "before you give up the segments that are marked 'needs --retire', "
                     + ClusterIdentity.CHECK_FIRST + ". Then add --retire "
                     + Shell.quote(String.join(",", topicsToRetire)));

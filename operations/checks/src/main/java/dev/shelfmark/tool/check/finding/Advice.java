@@ -1,5 +1,7 @@
 package dev.shelfmark.tool.check.finding;
 
+import dev.shelfmark.tool.support.log.EarlierLog;
+
 /**
  * Chooses the advice for a finding, depending on whether the cluster has a catalogue. On a cluster that runs Kafka's
  * own manager, {@code repair} and {@code clean} cannot help, because they need a catalogue, so the advice says what can
@@ -61,6 +63,11 @@ public enum Advice {
             case DAMAGED_SEGMENT ->
                 "Restore the objects from the archive, an earlier version or a copy. If you"
                         + " cannot, move each consumer group past the segment once it has read up to it.";
+            case EARLIER_LOG ->
+                "If the brokers run the plugin, keep it, set the topic's retention.ms and retention.bytes to -1, and"
+                        + " follow " + EarlierLog.GUIDE + ". " + WATCH_THE_DISKS
+                        + " Otherwise, copy the objects at once, because Kafka's next cycle of retention deletes them."
+                        + LIST;
             case OUTSIDE_LOG ->
                 "If these brokers are a clone of another cluster, the segment belongs to the original,"
                         + " and the clone needs its own bucket or prefix. If disks were lost, restore the newest ones if"

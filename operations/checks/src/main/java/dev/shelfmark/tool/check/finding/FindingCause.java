@@ -57,6 +57,8 @@ public enum FindingCause {
      * records. Consumers get stuck, or skip records without an error.
      */
     DAMAGED_OBJECT(FindingType.DAMAGED_SEGMENT, Severity.LOSS, Remedy.BY_HAND),
+    /** A finished segment is from before the partition's log started again. */
+    EARLIER_LOG(FindingType.EARLIER_LOG, Severity.LOSS, Remedy.RETIRE),
     /**
      * A finished segment holds records that are not in the brokers' log. Once its row is retired, brokers neither read
      * nor delete the objects.
@@ -201,8 +203,13 @@ public enum FindingCause {
         return remedy;
     }
 
-    /** The command that repairs a finding with this cause; empty if there is none. */
+    /** The command to run next for a finding with this cause; empty if there is none. */
     public String command() {
-        return this == UNFINISHED_RESTORE ? "" : remedy.command.replace("KIND", kind.name());
+        return switch (this) {
+            case UNFINISHED_RESTORE -> "";
+            // Giving the records up ends the finding, but should only follow once they are safe.
+            case EARLIER_LOG -> "shelfmark restore topic --topic TOPIC --to TOPIC-restored";
+            default -> remedy.command.replace("KIND", kind.name());
+        };
     }
 }

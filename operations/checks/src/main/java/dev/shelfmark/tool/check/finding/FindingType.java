@@ -3,6 +3,7 @@ package dev.shelfmark.tool.check.finding;
 import dev.shelfmark.audit.status.NextSteps;
 import dev.shelfmark.tool.support.cluster.ClusterIdentity;
 import dev.shelfmark.tool.support.cluster.StaleOffsets;
+import dev.shelfmark.tool.support.log.EarlierLog;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -65,6 +66,16 @@ public enum FindingType {
                     + " the objects are damaged.",
             "Configure the storage plugin with every key that it has ever used. If those keys work"
                     + " for other segments of the same age, restore the objects."),
+    EARLIER_LOG(
+            "A partition's log has started again in a newer leader epoch, because all its replicas have lost their disks,"
+                    + " or after an unclean election. Consumers cannot read the earlier log's tiered records. The plugin"
+                    + " keeps each of its segments only until the new log's start has passed that segment.",
+            "First keep the records: set the topic's retention.ms and retention.bytes to -1, and neither delete the topic"
+                    + " nor turn its tiering off. " + Advice.WATCH_THE_DISKS
+                    + " Next, bring the records back, either into a new topic with 'shelfmark restore topic', or at their"
+                    + " old offsets with 'shelfmark restore cluster' (" + EarlierLog.GUIDE
+                    + "). Only when you no longer"
+                    + " need the earlier log, give it up with 'shelfmark repair --retire'."),
     OUTSIDE_LOG(
             "A segment contains records that are not in the brokers' log, so it may be their only copy. This happens"
                     + " after an unclean leader election, or when the brokers' disks are lost or restored from a snapshot.",

@@ -29,6 +29,9 @@ final class FinishedRowRules {
         List<Finding> findings = new ArrayList<>();
         List<SegmentRecord> readable = new ArrayList<>();
         for (SegmentRecord row : snapshot.rows().in(COPY_SEGMENT_FINISHED)) {
+            if (snapshot.isOfEarlierLog(row)) {
+                continue;
+            }
             Optional<Finding> finding = whyUnreadable(snapshot, row);
             if (finding.isEmpty()) {
                 readable.add(row);

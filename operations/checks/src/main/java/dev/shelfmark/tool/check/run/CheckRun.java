@@ -173,7 +173,7 @@ public final class CheckRun {
             reportedAsDamaged.add(snapshot.key());
         }
         if (outcomes != null) {
-            findings = outcomes.add(snapshot, findings);
+            findings = outcomes.add(snapshot.withoutEarlierLog(), findings);
             findings = EndedTopics.confirm(snapshot, findings, sources);
         }
         return new CheckedPartition(

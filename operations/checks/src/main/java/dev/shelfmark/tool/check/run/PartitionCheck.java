@@ -105,7 +105,8 @@ final class PartitionCheck {
         if (ofSegments.stream().anyMatch(finding -> needsCurrentLog(finding, snapshot))) {
             ofSegments = SegmentRules.evaluate(reader.withCurrentLog(snapshot));
         }
-        if (snapshot.rows().isExcerpt() && ofSegments.stream().anyMatch(PartitionCheck::isLoss)) {
+        if (snapshot.rows().isExcerpt()
+                && (ofSegments.stream().anyMatch(PartitionCheck::isLoss) || reader.omitsEarlierLog(snapshot))) {
             // Read the whole partition, because the rows outside the excerpt may show that the records have expired, or
             // that another segment holds them.
             return evaluate(snapshot.withRows(reader.readRows(snapshot.key())));

@@ -4,6 +4,7 @@ import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.Excerpt;
 import dev.shelfmark.store.admin.ListedPartition;
@@ -21,6 +22,7 @@ import dev.shelfmark.tool.support.kafka.Leaders;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
+import dev.shelfmark.tool.support.log.EarlierLog;
 import dev.shelfmark.tool.support.log.LeaderLog;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -244,6 +246,21 @@ final class SnapshotReader {
                         .get(0)
                 : Optional.empty();
         return excerpt.map(PartitionRows::of).orElseGet(() -> readRows(key));
+    }
+
+    /**
+     * Whether a partition has an earlier log, which an excerpt leaves out once the new log has grown around it. Only a
+     * partition whose summary allows for one costs a request.
+     */
+    boolean omitsEarlierLog(PartitionSnapshot snapshot) {
+        LeaderLog log = snapshot.log();
+        List<SegmentRecord> atItsEnd = new ArrayList<>();
+        if (log != null) {
+            EarlierLog.possibleEnd(snapshot.rows().summary().highestOffsets(), log)
+                    .ifPresent(end ->
+                            sources.listing().read(snapshot.key(), new Selection.Holding(end, true), atItsEnd::add));
+        }
+        return atItsEnd.stream().anyMatch(snapshot::isOfEarlierLog);
     }
 
     /** Reads all rows of one partition. */

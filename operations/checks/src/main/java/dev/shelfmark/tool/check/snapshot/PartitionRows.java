@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -111,6 +112,14 @@ public record PartitionRows(
         PartitionSummary unknown = PartitionSummary.NEW.with(version, new TreeMap<>());
         return new PartitionRows(
                 unknown, summaryError, partialVersion, rows, groupByState(rows.values()), unreadable, null);
+    }
+
+    /** Leaves out some rows, although the summary goes on counting them. */
+    PartitionRows without(Predicate<SegmentRecord> isLeftOut) {
+        Map<UUID, SegmentRecord> rest = new LinkedHashMap<>(byId);
+        rest.values().removeIf(isLeftOut);
+        return new PartitionRows(
+                summary, summaryError, partialVersion, rest, groupByState(rest.values()), unreadable, excerpt);
     }
 
     /** Whether rows may have been left out, in which case they cannot be compared with the summary's count. */

@@ -16,6 +16,7 @@ import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import dev.shelfmark.tool.support.log.Actor;
+import dev.shelfmark.tool.support.log.EarlierLog;
 import dev.shelfmark.tool.support.log.ExpiredOffsets;
 import dev.shelfmark.tool.support.log.Gap;
 import dev.shelfmark.tool.support.log.GapFinder;
@@ -115,6 +116,20 @@ public record PartitionSnapshot(
                 .mapToLong(SegmentRecord::startOffset)
                 .findFirst()
                 .orElse(Long.MAX_VALUE);
+    }
+
+    /** Returns the segments from before the log started again, if a leader has answered and there are any. */
+    public Optional<EarlierLog> earlierLog() {
+        return log == null ? Optional.empty() : EarlierLog.among(rows.in(COPY_SEGMENT_FINISHED), log);
+    }
+
+    public boolean isOfEarlierLog(SegmentRecord row) {
+        return log != null && EarlierLog.has(row, log);
+    }
+
+    /** Returns what the leader's uploads and retention work with. */
+    public PartitionSnapshot withoutEarlierLog() {
+        return earlierLog().isEmpty() ? this : withRows(rows.without(this::isOfEarlierLog));
     }
 
     public boolean isPaused() {

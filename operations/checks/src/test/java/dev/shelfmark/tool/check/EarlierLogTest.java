@@ -1,0 +1,184 @@
+package dev.shelfmark.tool.check;
+
+import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.shelfmark.kafka.KafkaMapping;
+import dev.shelfmark.store.LeaderEpochs;
+import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.cluster.ClusterState;
+import dev.shelfmark.tool.Shell;
+import dev.shelfmark.tool.Shell.Result;
+import dev.shelfmark.tool.support.kafka.LogRange;
+import dev.shelfmark.tool.support.kafka.MemoryBrokers;
+import dev.shelfmark.tool.support.kafka.PartitionLog;
+import dev.shelfmark.tool.support.kafka.TopicInfo;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.UUID;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** All replicas have lost their disks, so the log of epoch 2 is only in the bucket, and the leader's begins in epoch 5. */
+final class EarlierLogTest extends TieredCluster {
+
+    private static final TopicPartition PARTITION = new TopicPartition(TOPIC, 7);
+    private static final int NEW_EPOCH = 5;
+
+    EarlierLogTest(@TempDir Path directory) throws IOException {
+        super(directory);
+        shell.registered();
+    }
+
+    private List<SegmentRecord> tier(int epoch, long start, long end) {
+        List<SegmentRecord> segments = new ArrayList<>();
+        long writtenMs = (epoch == NEW_EPOCH ? Shell.NOW.minusSeconds(60) : MONTH_AGO).toEpochMilli();
+        for (long first = start; first < end; first += 100) {
+            segments.add(
+                    whole(SegmentRecord.builder(UUID.randomUUID(), first, first + 99, LeaderEpochs.of(epoch, first))
+                            .state(COPY_SEGMENT_FINISHED)
+                            .maxTimestampMs(writtenMs)
+                            .sizeInBytes(4711)
+                            .txnIndexEmpty(true)
+                            .brokerId(3)
+                            .eventTimestampMs(writtenMs)
+                            .build()));
+        }
+        return segments;
+    }
+
+    /** The new log is tiered up to its end. */
+    private void startAgain(long start, long end) {
+        tier(NEW_EPOCH, start, end);
+        shell.brokers.logRanges.put(PARTITION, new LogRange(start, NEW_EPOCH, end));
+        localStart(end);
+        latestTiered(end - 1);
+    }
+
+    private Result quick() {
+        return shell.runConfigured("check --quick" + BROKERS);
+    }
+
+    private static String words(Result result) {
+        return (result.out() + result.err()).replaceAll("\\s+", " ");
+    }
+
+    @Test
+    void aQuickCheckSaysHowMuchIsLeftAndWhenItGoes() {
+        tier(2, 0, 900);
+        startAgain(0, 0);
+
+        assertThat(words(quick().exits(1)))
+                .contains("9 x EARLIER_LOG", "has started again", "900 offsets in 9 segments", "is now offset 0")
+                .containsSubsequence(
+                        "retention.bytes to -1",
+                        "restore topic",
+                        "repair --retire",
+                        "command: shelfmark restore topic --topic orders --to orders-restored");
+        assertThat(kinds()).containsExactly("EARLIER_LOG");
+    }
+
+    @Test
+    void itIsStillALossWhenTheNewLogHasGrownPastIt() {
+        tier(2, 0, 900);
+        tier(2, 0, 100);
+        tier(3, 0, 200);
+        startAgain(0, 1_000);
+
+        assertThat(check("").exits(1).out()).contains(",loss,", "1,100 offsets in 12 segments");
+        assertThat(kinds()).containsExactly("EARLIER_LOG");
+    }
+
+    @Test
+    void aQuickCheckFindsItInTheMiddleOfALongLog() {
+        tier(2, 2_000, 2_300);
+        startAgain(0, 5_000);
+        assertThat(words(quick().exits(1))).contains("300 offsets in 3 segments");
+
+        repair(" --retire orders --yes").exits(0);
+
+        assertThat(quick().exits(0).err()).containsPattern("1 partition, 1?\\d segments read by a quick check");
+    }
+
+    @Test
+    void theSegmentsThatTheNewStartHasPassedAreLeftToRetention() {
+        tier(2, 0, 900);
+        startAgain(200, 400);
+
+        assertThat(words(quick().exits(1))).contains("700 offsets in 7 segments", "is now offset 200");
+    }
+
+    /** A late leader's epochs begin after its start, and so do those of a broker whose start a kill has set back. */
+    @Test
+    void aLeaderWithoutAnEpochForItsStartHasNoEarlierLog() {
+        tier(2, 0, 900);
+        tier(NEW_EPOCH, 900, 1_000);
+        shell.brokers.logRanges.put(PARTITION, new LogRange(0, -1, 1_000));
+        for (int epoch = 0; epoch < NEW_EPOCH; epoch++) {
+            shell.brokers.epochEnds.put(epoch, 900L);
+        }
+        localStart(1_000);
+        latestTiered(999);
+
+        assertThat(kinds()).isSubsetOf("LATE_REPLICA");
+        repair(" --retire orders --yes");
+        assertThat(rows()).allMatch(SegmentRecord::finished);
+    }
+
+    @Test
+    void retentionIsNotExpectedToDeleteIt() {
+        tier(2, 0, 900);
+        startAgain(0, 200);
+        TopicInfo topic = MemoryBrokers.tiered(TOPIC, "retention.ms=86400000", "retention.bytes=10000");
+        TopicIdPartition id =
+                new TopicIdPartition(KafkaMapping.uuid(orders.key().topicId()), PARTITION);
+        shell.brokers.topics.put(id.topicId(), topic);
+        shell.brokers.logs.put(
+                id, new PartitionLog(PARTITION, topic, 1, 0, 200, 200, 200, OptionalLong.of(0), OptionalLong.of(-1)));
+
+        assertThat(check("").exits(1).err().lines().filter(line -> line.startsWith("note:")))
+                .noneMatch(line -> line.contains("orders-7"));
+        assertThat(kinds()).containsExactly("EARLIER_LOG");
+    }
+
+    @Test
+    void onlyARepairThatNamesTheTopicGivesItUp() {
+        List<SegmentRecord> earlier = tier(2, 0, 300);
+        startAgain(0, 100);
+
+        assertThat(words(repair(" --yes").exits(1))).containsSubsequence("lost-disks.md", "add --retire orders");
+        assertThat(rows()).allMatch(SegmentRecord::finished);
+
+        withoutPausing(() -> repair(" --retire orders --yes").exits(0));
+        assertThat(check("").exits(1).err()).contains("command: shelfmark clean --include OUTSIDE_LOG");
+        clean(" --include OUTSIDE_LOG").exits(0);
+        clean(" --include OUTSIDE_LOG --yes").exits(0);
+
+        assertThat(earlier)
+                .allSatisfy(row -> assertThat(object(orders, row, "log")).doesNotExist());
+        assertThat(check("").exits(0).err()).contains("no findings: 1 partition, 1 segment");
+    }
+
+    /** A clone with empty disks looks the same, so the operator has to vouch for the brokers, but need not give anything up. */
+    @ParameterizedTest
+    @EnumSource(names = {"THE_PARTITION", "THE_CLUSTER"})
+    void tieredStorageCanResumeBesideIt(Paused paused) {
+        tier(2, 0, 300);
+        startAgain(0, 100);
+        makeTheRepairPause(paused);
+        assertThat(words(repair(" --yes").exits(1))).contains("add" + LOSE + ", which keeps the earlier log");
+
+        repair(" --yes" + LOSE);
+
+        assertThat(state()).isEqualTo(ClusterState.READY);
+        assertThat(rows()).hasSize(4).allMatch(SegmentRecord::finished);
+        assertThat(kinds()).containsExactly("EARLIER_LOG");
+    }
+}
