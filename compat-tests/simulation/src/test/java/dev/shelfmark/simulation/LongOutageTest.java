@@ -199,6 +199,34 @@ class LongOutageTest {
     }
 
     @Test
+    @DisplayName("A segment that an unclean election has cut fills no hole in a list, because Kafka's seek skips it")
+    void aCutSegment() {
+        Replica successor = partition.replica(2);
+        successor.keepsTieredRecords = true;
+        cluster.isProducing = true;
+        run(20);
+        cluster.isProducing = false;
+        run(20);
+        List<SegmentRecord> rows = operator.rows(partition);
+        SegmentRecord cut = rows.get(rows.size() - 1);
+        successor.truncateTo(cut.startOffset() + 1);
+        // The new leader's next segment begins after the cut, so it uploads no copy of the record before it.
+        successor.segments.add(successor.logEnd);
+        successor.keepsTieredRecords = false;
+        cluster.electUncleanly(partition, 2);
+        cluster.isProducing = true;
+        run(20);
+        leader = cluster.process(2);
+        log = successor;
+        cutOffBeyondTheLease();
+
+        assertThat(log.localStart()).isGreaterThan(cut.startOffset() + 1);
+        assertThat(refusalOfList(cut.startOffset())).isPresent();
+        assertThat(refusalOfList(cut.startOffset() + 1)).as("the next epoch").isEmpty();
+        assertThat(refusalOfLookup(KafkaThread.READER, cut.startOffset())).isEmpty();
+    }
+
+    @Test
     @DisplayName("Below the watermark, only lookups that find their segment are answered")
     void belowTheWatermark() {
         cluster.isProducing = true;

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -132,11 +133,27 @@ public final class PartitionIndex {
      * {@link #lookup} finds a segment for each offset on the way.
      */
     public long firstMissing(int epoch, long offset) {
+        return follow(epoch, offset, (chunk, i) -> true);
+    }
+
+    /** Like {@link #firstMissing(int, long)}, but follows only some segments. This is slower, because it creates each one. */
+    public long firstMissing(int epoch, long offset, Predicate<SegmentRecord> counts) {
+        return follow(epoch, offset, (chunk, i) -> counts.test(chunk.segment(i)));
+    }
+
+    private interface SegmentFilter {
+        boolean test(SegmentChunk chunk, int position);
+    }
+
+    private long follow(int epoch, long offset, SegmentFilter counts) {
         long missing = offset;
         for (int c = firstChunkThatMayHold(offset); c < chunks.length && firstStartOffsets[c] <= missing; c++) {
             SegmentChunk chunk = chunks[c];
             for (int i = 0; i < chunk.size() && chunk.startOffset(i) <= missing; i++) {
-                if (chunk.endOffset(i) >= missing && chunk.finished(i) && chunk.holds(i, epoch, missing)) {
+                if (chunk.endOffset(i) >= missing
+                        && chunk.finished(i)
+                        && chunk.holds(i, epoch, missing)
+                        && counts.test(chunk, i)) {
                     missing = chunk.lastOffsetIn(i, epoch) + 1;
                 }
             }

@@ -43,7 +43,7 @@ public record Lineage(List<EpochOffset> starts) {
     }
 
     /** Whether the segment and the log agree on the epoch of each record, as far as the log remembers. */
-    boolean contains(RemoteLogSegmentMetadata segment) {
+    public boolean contains(RemoteLogSegmentMetadata segment) {
         if (starts.isEmpty()) {
             return false;
         }

@@ -153,7 +153,7 @@ public final class CatalogueReads {
                 Read.LIST_EPOCH,
                 partition,
                 key -> catalogue.list(key, epoch, toKafka(partition)),
-                () -> outageGate.admitSearch(partition, epoch, 0).map(index -> index.list(epoch, toKafka(partition))));
+                () -> outageGate.admitList(partition, epoch).map(index -> index.list(epoch, toKafka(partition))));
     }
 
     long sizeInBytes(TopicIdPartition partition, int epoch) throws RemoteStorageException {

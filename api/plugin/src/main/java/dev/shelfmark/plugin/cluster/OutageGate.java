@@ -11,12 +11,15 @@ import dev.shelfmark.plugin.broker.LocalLogs;
 import dev.shelfmark.plugin.broker.LocalLogs.LogStart;
 import dev.shelfmark.plugin.failover.Failover;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicIdPartition;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,10 +71,19 @@ public final class OutageGate {
                                 || isComplete(partition, index, log -> ifOnlyTiered(log, offset)));
     }
 
-    /** Returns the index in which an epoch may be searched from an offset on, or empty if the refusal stands. */
+    /** Returns the index in which an epoch's transactions may be sought from an offset on, or empty if the refusal stands. */
     public Optional<PartitionIndex> admitSearch(TopicIdPartition partition, int epoch, long offset) {
         return remembered(partition)
-                .filter(index -> isComplete(partition, index, log -> firstHole(index, log, epoch, offset)));
+                .filter(index -> isComplete(
+                        partition,
+                        index,
+                        log -> firstHole(log, epoch, offset, from -> index.firstMissing(epoch, from))));
+    }
+
+    /** Returns the index from which an epoch may be listed for a seek by time, or empty if the refusal stands. */
+    public Optional<PartitionIndex> admitList(TopicIdPartition partition, int epoch) {
+        return remembered(partition)
+                .filter(index -> isComplete(partition, index, log -> firstHoleInList(partition, index, log, epoch)));
     }
 
     private Optional<PartitionIndex> remembered(TopicIdPartition partition) {
@@ -108,14 +120,25 @@ public final class OutageGate {
         return log.offset() <= offset && offset < log.localOffset() ? OptionalLong.of(offset) : OptionalLong.empty();
     }
 
-    /** Returns the log's first offset in an epoch, from the given one on, that is neither on disk nor in the index. */
-    private static OptionalLong firstHole(PartitionIndex index, LogStart log, int epoch, long from) {
+    /** Kafka's seek skips a segment that an unclean election has cut, so such a segment fills no hole. */
+    private static OptionalLong firstHoleInList(
+            TopicIdPartition partition, PartitionIndex index, LogStart log, int epoch) {
+        Predicate<SegmentRecord> isWhole = row -> log.lineage().contains(KafkaMapping.segment(partition, row));
+        return firstHole(log, epoch, 0, from -> index.firstMissing(epoch, from, isWhole));
+    }
+
+    /**
+     * Returns the log's first offset in an epoch, from the given one on, that is neither on disk nor in a segment.
+     *
+     * @param firstMissing follows the epoch's segments from an offset on, and returns where they break off
+     */
+    private static OptionalLong firstHole(LogStart log, int epoch, long from, LongUnaryOperator firstMissing) {
         long first = Math.max(from, log.offset());
         List<EpochOffset> epochs = log.lineage().from(first);
         for (int i = 0; i < epochs.size(); i++) {
             if (epochs.get(i).epoch() == epoch) {
                 long end = i + 1 < epochs.size() ? epochs.get(i + 1).offset() : Long.MAX_VALUE;
-                long missing = index.firstMissing(epoch, epochs.get(i).offset());
+                long missing = firstMissing.applyAsLong(epochs.get(i).offset());
                 return missing < end ? ifOnlyTiered(log, missing) : OptionalLong.empty();
             }
         }
