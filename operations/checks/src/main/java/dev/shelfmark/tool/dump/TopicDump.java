@@ -80,8 +80,9 @@ final class TopicDump {
             List<SuccessiveLogs.Log> logs = TopicRows.logs(listing, partition.key(), TopicRows.live(listing, partition))
                     .notServed(SegmentRecord::finished);
             if (!logs.isEmpty()) {
-                print(partition, new ReconstructedLog(Iterables.getLast(logs).rows(), 0), reader -> List.of());
-                noteEarlier(partition, logs.subList(0, logs.size() - 1));
+                int newest = logs.size() - 1;
+                print(partition, new ReconstructedLog(logs.get(newest).rows(), 0), reader -> List.of());
+                noteEarlier(partition, logs.subList(0, newest));
             }
         }
     }

@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.storage.reader;
 
-import com.google.common.collect.Iterables;
 import dev.shelfmark.store.SegmentRecord;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -78,12 +77,12 @@ public final class SuccessiveLogs {
             if (start <= lowestOffset && epoch.getKey() > highestEpoch) {
                 logs.add(new ArrayList<>());
             }
-            Iterables.getLast(logs).addAll(epoch.getValue());
+            logs.get(logs.size() - 1).addAll(epoch.getValue());
             lowestOffset = Math.min(lowestOffset, start);
-            for (SegmentRecord row : epoch.getValue()) {
-                highestEpoch = Math.max(
-                        highestEpoch, Iterables.getLast(row.epochRanges()).epoch());
-            }
+            highestEpoch = epoch.getValue().stream()
+                    .flatMap(row -> row.epochRanges().stream())
+                    .mapToInt(SegmentRecord.EpochRange::epoch)
+                    .reduce(highestEpoch, Math::max);
         }
         return new SuccessiveLogs(logs, false);
     }
@@ -100,14 +99,14 @@ public final class SuccessiveLogs {
 
     /**
      * Adds what the partition's leader knows. A segment belongs to an earlier log if it reaches into the leader's
-     * offsets, but is older than the leader's first epoch. These are the segments that the plugin keeps from retention.
+     * offsets, but is older than the leader's first epoch.
      *
      * @param start the log start offset
      * @param firstEpoch the leader epoch of that offset, or -1 if the leader does not know it
      */
     public SuccessiveLogs servedFrom(long start, int firstEpoch) {
         Predicate<SegmentRecord> isOlder = row -> row.leaderEpochs().lastEpoch() < firstEpoch;
-        List<SegmentRecord> newest = Iterables.getLast(logs, List.of());
+        List<SegmentRecord> newest = logs.isEmpty() ? List.of() : logs.get(logs.size() - 1);
         List<SegmentRecord> displaced = newest.stream()
                 .filter(isOlder.and(row -> row.endOffset() >= start))
                 .toList();
@@ -124,7 +123,7 @@ public final class SuccessiveLogs {
 
     /** Returns the rows of the log that the leader serves, or none if no leader was asked. */
     public List<SegmentRecord> served() {
-        return isLastServed ? Iterables.getLast(logs) : List.of();
+        return isLastServed ? logs.get(logs.size() - 1) : List.of();
     }
 
     /**
