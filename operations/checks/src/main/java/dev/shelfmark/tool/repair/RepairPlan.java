@@ -163,6 +163,9 @@ record RepairPlan(
                 unfinished.add(StaleOffsets.leaveTieringOff(topic));
             } else if (finding.cause() == FindingCause.EXPIRED_ROW) {
                 topicsWithExpiredRows.add(finding.place().key().topicId());
+            } else if (finding.cause() == FindingCause.EARLIER_LOG) {
+                unfinished.add("first bring back the records of the earlier log of " + topic + " (" + EarlierLog.GUIDE
+                        + "), because --retire " + Shell.quote(topic) + " gives that log up");
             } else if (policy.needsRetireOption(finding)) {
                 topicsToRetire.add(topic);
             } else if (finding.cause() == FindingCause.ROW_WITHOUT_OBJECT) {

@@ -209,7 +209,7 @@ final class RepairRun implements AutoCloseable {
     void showUnrepaired(List<Finding> findings) {
         table.add(withoutGroupCommands(findings), this::outcomeOfUnrepaired);
         findings.stream()
-                .filter(policy::needsRetireOption)
+                .filter(finding -> policy.needsRetireOption(finding) && finding.cause() != FindingCause.EARLIER_LOG)
                 .forEach(finding -> topicsToRetire.add(finding.place().topic()));
     }
 
@@ -267,7 +267,8 @@ final class RepairRun implements AutoCloseable {
                     ? "if a topic was lost rather than deleted, first save its records with 'shelfmark restore topic'; "
                     : "";
             if (table.counts().containsKey(FindingCause.EARLIER_LOG)) {
-                rescue += "first bring back the records of each earlier log (" + EarlierLog.GUIDE + "); ";
+                rescue += "--retire also gives up a topic's earlier log, so first bring back its records ("
+                        + EarlierLog.GUIDE + "); ";
             }
             session.print(rescue + "before you give up the segments that are marked 'needs --retire', "
                     + ClusterIdentity.CHECK_FIRST + ". Then add --retire "

@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.check;
 
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
+import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.kafka.KafkaMapping;
@@ -98,7 +99,9 @@ final class EarlierLogTest extends TieredCluster {
 
     @Test
     void aQuickCheckFindsItInTheMiddleOfALongLog() {
-        tier(2, 2_000, 2_300);
+        SegmentRecord givenUp = row(at(Shell.NOW, segment(8_000, 8_099)));
+        row(in(DELETE_SEGMENT_FINISHED, givenUp));
+        tier(3, 2_000, 2_300);
         startAgain(0, 5_000);
         assertThat(words(quick().exits(1))).contains("300 offsets in 3 segments");
 
@@ -133,6 +136,29 @@ final class EarlierLogTest extends TieredCluster {
     }
 
     @Test
+    void aKillThatSetsTheNewLogsStartBackDoesNotHideIt() {
+        tier(2, 300, 900);
+        startAgain(200, 1_000);
+        shell.brokers.logRanges.put(PARTITION, new LogRange(0, -1, 1_000));
+        for (int epoch = 0; epoch < NEW_EPOCH; epoch++) {
+            shell.brokers.epochEnds.put(epoch, 200L);
+        }
+
+        assertThat(words(quick().exits(1))).contains("6 x EARLIER_LOG");
+    }
+
+    @Test
+    void aRowWithAWrongEpochIsDamagedInstead() {
+        SegmentRecord segment = upload(segment(0, 99));
+        row(SegmentRecord.builder(segment.segmentId(), 0, 99, LeaderEpochs.of(1, 0))
+                .state(COPY_SEGMENT_FINISHED)
+                .build());
+
+        assertThat(check(" --compare").exits(1).err()).contains("1 x DAMAGED_ROW");
+        assertThat(check(" --compare --only EARLIER_LOG").exit()).isZero();
+    }
+
+    @Test
     void retentionIsNotExpectedToDeleteIt() {
         tier(2, 0, 900);
         startAgain(0, 200);
@@ -153,7 +179,8 @@ final class EarlierLogTest extends TieredCluster {
         List<SegmentRecord> earlier = tier(2, 0, 300);
         startAgain(0, 100);
 
-        assertThat(words(repair(" --yes").exits(1))).containsSubsequence("lost-disks.md", "add --retire orders");
+        assertThat(words(repair(" --yes").exits(1)))
+                .containsSubsequence("lost-disks.md", "--retire orders gives that log up");
         assertThat(rows()).allMatch(SegmentRecord::finished);
 
         withoutPausing(() -> repair(" --retire orders --yes").exits(0));

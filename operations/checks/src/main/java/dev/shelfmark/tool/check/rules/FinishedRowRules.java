@@ -10,6 +10,7 @@ import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
 import dev.shelfmark.tool.check.snapshot.SegmentCoverage;
 import dev.shelfmark.tool.check.snapshot.SegmentObjects;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
+import dev.shelfmark.tool.support.log.EarlierLog;
 import dev.shelfmark.tool.support.log.LeaderLog.Membership;
 import dev.shelfmark.tool.support.log.RecordSet;
 import java.util.ArrayList;
@@ -28,11 +29,10 @@ final class FinishedRowRules {
     static SegmentRules.Step evaluate(PartitionSnapshot snapshot) {
         List<Finding> findings = new ArrayList<>();
         List<SegmentRecord> readable = new ArrayList<>();
+        // Each of its segments has a finding, so that a repair can retire it, but all describe the whole earlier log.
+        String earlierLog = snapshot.earlierLog().map(EarlierLog::describe).orElse("");
         for (SegmentRecord row : snapshot.rows().in(COPY_SEGMENT_FINISHED)) {
-            if (snapshot.isOfEarlierLog(row)) {
-                continue;
-            }
-            Optional<Finding> finding = whyUnreadable(snapshot, row);
+            Optional<Finding> finding = whyUnreadable(snapshot, row, earlierLog);
             if (finding.isEmpty()) {
                 readable.add(row);
                 finding = compareWithObjects(snapshot, row);
@@ -77,7 +77,7 @@ final class FinishedRowRules {
         return objects != null && objects.complete() && objects.hasProblem() && !snapshot.isBelowLogStart(row);
     }
 
-    private static Optional<Finding> whyUnreadable(PartitionSnapshot snapshot, SegmentRecord row) {
+    private static Optional<Finding> whyUnreadable(PartitionSnapshot snapshot, SegmentRecord row, String earlierLog) {
         if (snapshot.isPaused() && snapshot.isBelowLogStart(row)) {
             return Optional.of(expired(snapshot, row));
         }
@@ -92,6 +92,10 @@ final class FinishedRowRules {
         Optional<String> whyOutside = snapshot.whyOutsideLog(row);
         if (whyOutside.isEmpty() || isWrong(snapshot, row)) {
             return Optional.empty();
+        }
+        if (snapshot.isOfEarlierLog(row)) {
+            return Optional.of(
+                    snapshot.finding(FindingCause.EARLIER_LOG, row, earlierLog).withAction(snapshot.retirementOf(row)));
         }
         FindingCause cause = snapshot.isSuperseded(row) ? FindingCause.ABANDONED_ROW : FindingCause.ROW_OUTSIDE_LOG;
         return Optional.of(snapshot.finding(cause, row, whyOutside.get()).withAction(snapshot.retirementOf(row)));

@@ -9,7 +9,6 @@ import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
 import dev.shelfmark.tool.check.snapshot.SegmentCoverage;
 import dev.shelfmark.tool.check.snapshot.TopicExistence;
 import dev.shelfmark.tool.support.cluster.StaleOffsets;
-import dev.shelfmark.tool.support.log.EarlierLog;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -47,7 +46,6 @@ public final class SegmentRules {
         if (snapshot.isTieringOff()) {
             return evaluateUntieredTopic(snapshot);
         }
-        List<Finding> earlierLog = evaluateEarlierLog(snapshot);
         Step finishedRows = FinishedRowRules.evaluate(snapshot);
         Step missingRows = MissingRowRules.evaluate(snapshot, finishedRows.coverage());
         SegmentCoverage coverage = missingRows.coverage();
@@ -57,26 +55,13 @@ public final class SegmentRules {
         List<Finding> dangling = DanglingRowRules.evaluate(snapshot, coverage);
         List<Finding> orphans = OrphanRules.evaluate(snapshot, coverage, gaps);
         List<Finding> findings = new ArrayList<>();
-        List.of(earlierLog, finishedRows.findings(), missingRows.findings(), damaged, gaps, dangling, orphans)
+        List.of(finishedRows.findings(), missingRows.findings(), damaged, gaps, dangling, orphans)
                 .forEach(findings::addAll);
         // Do not report missing objects if the segment has expired anyway. Kafka's retention will remove the row, and
         // move the log start offset past it.
         findings.removeIf(finding -> finding.cause() == FindingCause.ROW_WITHOUT_OBJECT
                 && Objects.requireNonNull(finding.endOffset()) < firstRetained);
         return findings;
-    }
-
-    /** Each segment has its own finding, so that a repair can retire it, but all describe the whole earlier log. */
-    private static List<Finding> evaluateEarlierLog(PartitionSnapshot snapshot) {
-        EarlierLog earlier = snapshot.earlierLog().orElse(null);
-        if (earlier == null) {
-            return List.of();
-        }
-        String detail = earlier.describe();
-        return earlier.segments().stream()
-                .map(row ->
-                        snapshot.finding(FindingCause.EARLIER_LOG, row, detail).withAction(snapshot.retirementOf(row)))
-                .toList();
     }
 
     private static List<Finding> evaluateDeletedTopic(PartitionSnapshot snapshot) {

@@ -254,13 +254,18 @@ final class SnapshotReader {
      */
     boolean omitsEarlierLog(PartitionSnapshot snapshot) {
         LeaderLog log = snapshot.log();
-        List<SegmentRecord> atItsEnd = new ArrayList<>();
-        if (log != null) {
-            EarlierLog.possibleEnd(snapshot.rows().summary().highestOffsets(), log)
-                    .ifPresent(end ->
-                            sources.listing().read(snapshot.key(), new Selection.Holding(end, true), atItsEnd::add));
+        if (log == null) {
+            return false;
         }
-        return atItsEnd.stream().anyMatch(snapshot::isOfEarlierLog);
+        return EarlierLog.possibleEnds(snapshot.rows().summary().highestOffsets(), log).stream()
+                .flatMap(end -> finishedRowsAt(end, snapshot.key()).stream())
+                .anyMatch(snapshot::isOfEarlierLog);
+    }
+
+    private List<SegmentRecord> finishedRowsAt(long offset, PartitionKey key) {
+        List<SegmentRecord> rows = new ArrayList<>();
+        sources.listing().read(key, new Selection.Holding(offset, true), rows::add);
+        return rows;
     }
 
     /** Reads all rows of one partition. */

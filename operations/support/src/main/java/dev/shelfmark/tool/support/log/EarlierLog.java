@@ -10,15 +10,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * What is left of a partition's records from before its log started again, as it does when all replicas lose their disks.
  * These segments are older than the log's first leader epoch, and the log's start has yet to pass them. The plugin keeps
  * them from retention, whereas Kafka's own manager lets them go in the next cycle.
  *
- * <p>A late leader, a kill and a formerly compacted topic also have segments of older epochs above the log start offset, but
- * those belong to the log. Such a leader names no epoch for its start, so it has no earlier log.
+ * <p>A late leader, a kill and a formerly compacted topic also leave segments of older epochs above the log start offset.
+ * Those end before the leader's epochs begin, and belong to the log.
  *
  * @param segments at least one. If the disks were lost more than once, they are those of several logs
  */
@@ -37,22 +36,26 @@ public record EarlierLog(LeaderLog current, List<SegmentRecord> segments) {
     /** Whether a row is part of an earlier log. */
     public static boolean has(SegmentRecord row, LeaderLog current) {
         return row.finished()
-                && row.endOffset() >= current.start()
-                && row.leaderEpochs().lastEpoch() < current.firstEpoch().orElse(0);
+                && isEarlier(row.leaderEpochs().lastEpoch(), row.endOffset(), current)
+                && current.membershipOf(row) == LeaderLog.Membership.ABANDONED;
     }
 
     /**
-     * Returns where an earlier log would end, or empty if a partition cannot have one. The segment at that offset is the last
-     * that retention deletes.
+     * Returns the offsets at which an earlier log would end, of which a healthy partition has none. Retention deletes the
+     * segment at such an offset last.
      *
      * @param highestOffsets those of the partition summary, which outlast their segments
      */
-    public static OptionalLong possibleEnd(Map<Integer, Long> highestOffsets, LeaderLog current) {
+    public static List<Long> possibleEnds(Map<Integer, Long> highestOffsets, LeaderLog current) {
         return highestOffsets.entrySet().stream()
-                .filter(highest -> highest.getKey() < current.firstEpoch().orElse(0))
-                .mapToLong(Map.Entry::getValue)
-                .filter(offset -> offset >= current.start())
-                .max();
+                .filter(highest -> isEarlier(highest.getKey(), highest.getValue(), current))
+                .map(Map.Entry::getValue)
+                .toList();
+    }
+
+    /** Whether the leader knows the epoch of an offset, and has only later epochs than this one. */
+    private static boolean isEarlier(int epoch, long offset, LeaderLog current) {
+        return offset >= current.epochsFrom() && current.endOf(epoch) <= current.epochsFrom();
     }
 
     /** Says what has happened and how much is left, without a full stop. */
