@@ -1,5 +1,6 @@
 package dev.shelfmark.audit;
 
+import dev.shelfmark.store.SegmentRecord;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
@@ -53,6 +54,16 @@ public record Segment(
     @Override
     public Optional<ByteBuffer> customMetadata() {
         return customMetadata.map(ByteBuffer::asReadOnlyBuffer);
+    }
+
+    /**
+     * Whether this is no segment, but the record of a gap that an operator has given up with {@code shelfmark repair}.
+     * It has the gap's offsets and leader epochs, and {@link #changedAt} says when they were given up. Its state is
+     * {@link State#DELETE_SEGMENT_FINISHED}, its {@link #brokerId} is -4, and it is not purged while the gap lasts. When
+     * a repair ends the record, the broker id becomes -5.
+     */
+    public boolean isGivenUpGap() {
+        return state == State.DELETE_SEGMENT_FINISHED && brokerId == SegmentRecord.GIVEN_UP_GAP;
     }
 
     /** The states of a segment, with Kafka's names. */

@@ -15,6 +15,7 @@ import dev.shelfmark.compat.dynamodb.DynamoDbBackEnd;
 import dev.shelfmark.compat.dynamodb.TableItems;
 import dev.shelfmark.compat.harness.CorruptibleHarness;
 import dev.shelfmark.compat.store.StoreContract;
+import dev.shelfmark.compat.store.TestPartition;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.CatalogueStore;
 import dev.shelfmark.store.CommitResult;
@@ -23,6 +24,7 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.Retention;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.Selection;
 import dev.shelfmark.store.StateChangeReason;
 import dev.shelfmark.store.StoreContext;
 import dev.shelfmark.store.StoreException;
@@ -32,6 +34,8 @@ import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.store.admin.TopicPattern;
+import dev.shelfmark.store.cluster.ClusterRecord;
+import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.Shelfmark;
 import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.support.cli.ToolContext;
@@ -62,6 +66,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code shelfmark repair} on every store: with lost summaries, lost responses, a concurrent broker and kills. */
 @DisplayName("Repair: repairs rows and summaries, with the same result wherever it is interrupted")
@@ -210,6 +216,39 @@ abstract class RepairContract extends StoreContract {
                                 + directory.resolve("bucket")))
                 .contains("OUTDATED_ROWS", "but has no row")
                 .doesNotContain(FindingType.DAMAGED_ROW.name());
+    }
+
+    /** Offsets 100 to 299 were given up, and the segment from 100 to 199 has got its row back. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void theRestOfAGivenUpGapStaysOnRecordWhereverTheRunIsKilled(int kill) {
+        administration()
+                .putCluster(new ClusterRecord(key.clusterId(), ClusterState.READY, 1, Instant.now(), "test", ""));
+        row(segment(0));
+        row(segment(300));
+        TestPartition partition = new TestPartition(store(), key);
+        partition.put(SegmentRecord.builder(UUID.randomUUID(), 100, 299, LeaderEpochs.of(2, 100))
+                .state(SegmentState.DELETE_SEGMENT_FINISHED)
+                .brokerId(SegmentRecord.GIVEN_UP_GAP)
+                .build());
+        row(segment(100));
+        String repair = "repair CONFIG --yes --cluster=" + key.clusterId();
+        AtomicInteger left = new AtomicInteger(kill);
+        afterCommit = () -> {
+            if (left.decrementAndGet() == 0) {
+                throw new IllegalStateException("killed");
+            }
+        };
+
+        run(5, repair);
+        run(0, repair);
+
+        assertThat(partition.select(new Selection.ChangedSince(0)))
+                .filteredOn(SegmentRecord::isGivenUpGap)
+                .map(row -> row.startOffset() + " to " + row.endOffset())
+                .containsExactly("200 to 299");
+        row(segment(400));
+        assertThat(listed()).containsExactly(0L, 100L, 300L, 400L);
     }
 
     /** For stores whose harness can remove a row. */

@@ -148,6 +148,9 @@ final class DocumentedQueriesTest {
         namesake.upload("deleted-copy", 83_000, 4, expired);
         namesake.upload("other-83", 83_000, 4, COPY_SEGMENT_FINISHED);
         namesake.upload("other-84", 84_000, 4, COPY_SEGMENT_FINISHED);
+        // The views see no more of a gap's record than its state and its broker id.
+        namesake.deletingBroker = SegmentRecord.GIVEN_UP_GAP;
+        namesake.upload("gap", 82_000, 3, DELETE_SEGMENT_STARTED, DELETE_SEGMENT_FINISHED);
 
         for (String cluster : List.of("a", "b")) {
             Log clicks = new Log(cluster, "clicks", "clicks");
@@ -277,6 +280,12 @@ final class DocumentedQueriesTest {
     }
 
     @Test
+    void givenUpGaps() {
+        assertThat(answerTo("Which offsets were given up", "cluster_id topic_id start_offset end_offset"))
+                .containsExactlyInAnyOrder("a null null null", "b other 82000 82999");
+    }
+
+    @Test
     void unfinishedUploadsAndDeletions() {
         assertThat(answerTo("Which uploads and deletions", "cluster_id topic_id segment_id state"))
                 .containsExactlyInAnyOrder(
@@ -299,7 +308,7 @@ final class DocumentedQueriesTest {
     @Test
     void theHistoryOfEachNamesakeIsInOrder() {
         assertThat(answerTo("What happened to each segment", "cluster_id topic_id version segment_id to_state"))
-                .hasSize(17 + 9 + 8)
+                .hasSize(17 + 9 + 11)
                 .containsSequence(
                         "a old 1 deleted COPY_SEGMENT_STARTED",
                         "a old 2 deleted COPY_SEGMENT_FINISHED",

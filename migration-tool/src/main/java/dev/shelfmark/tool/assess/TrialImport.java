@@ -40,6 +40,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicIdPartition;
@@ -70,7 +71,7 @@ public final class TrialImport implements AutoCloseable {
     private boolean overtaken;
 
     /**
-     * Whether the topic's oldest records were deleted, and we cannot confirm that every tiered offset still has a
+     * Whether the topic's oldest records were deleted, and we cannot confirm that every log still has its first
      * segment.
      */
     private boolean mayLackOldSegments;
@@ -247,8 +248,8 @@ public final class TrialImport implements AutoCloseable {
 
     /**
      * Finds out whether it matters that the topic has lost its beginning. A rollback deletes the old records on
-     * purpose, after it has written all live segments again. So nothing is missing if every tiered offset has a
-     * segment.
+     * purpose, after it has written all live segments again. So nothing is missing if every log still has its
+     * first segment. A later gap has another cause, because its events would be newer than that segment's.
      */
     public void examineBeginning() {
         if (Objects.requireNonNull(imported).removed() > 0) {
@@ -256,7 +257,7 @@ public final class TrialImport implements AutoCloseable {
             mayLackOldSegments = !layout.seesAllTopics()
                     || !run.kafka.leaderlessTieredPartitions().isEmpty()
                     || KafkaRules.oldBrokers(run.kafka, layout).isPresent()
-                    || !missingOffsets().isEmpty();
+                    || !missingOffsets(Gap::beginsLog).isEmpty();
         }
     }
 
@@ -303,9 +304,15 @@ public final class TrialImport implements AutoCloseable {
      * offsets. Partitions without a leader are left to {@link #checkLayout}. Every leader must run Kafka 3.9 or newer.
      */
     public List<Obstacle> missingOffsets() {
+        return missingOffsets(any -> true);
+    }
+
+    private List<Obstacle> missingOffsets(Predicate<Gap> counts) {
         Set<TopicIdPartition> leaderless = run.kafka.leaderlessTieredPartitions();
         TolerantLeaders leaders = new TolerantLeaders(run.kafka);
-        List<Gap> gaps = MissingOffsets.find(run, this::catchUp, leaders);
+        List<Gap> gaps = MissingOffsets.find(run, this::catchUp, leaders).stream()
+                .filter(counts)
+                .toList();
         // A migration also needs the ends of the logs that have no gap. A deleted topic gives no answers either.
         Set<TopicPartition> existing = Sets.difference(run.kafka.tieredPartitions(), leaderless).stream()
                 .map(TopicIdPartition::topicPartition)

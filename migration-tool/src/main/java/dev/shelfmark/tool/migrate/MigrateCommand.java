@@ -34,6 +34,7 @@ import dev.shelfmark.tool.support.cluster.CutoverMarker;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.groups.SkipOption;
 import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.log.GivenUpGaps;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -281,7 +282,7 @@ public final class MigrateCommand extends ToolCommand {
                 // writing a cutover marker would break their tiered storage.
                 switchover.confirmAgain();
                 checkMarker(run);
-                // An accepted loss is not recorded, so a look for missing offsets would refuse it again.
+                // Only 'repair' records an accepted loss, so a look for missing offsets would refuse it again.
                 progress()
                         .next(
                                 "run 'shelfmark check', because this run has not looked for missing or endangered records");
@@ -292,6 +293,9 @@ public final class MigrateCommand extends ToolCommand {
         switchover.confirm();
         MissingOffsets.requireNoneAfterCutover(run);
         progress().line("done: the migration is complete, and the brokers do not need another restart");
+        if (run.acceptedLoss.count() > 0) {
+            progress().next(GivenUpGaps.HOW_TO_RECORD);
+        }
         if (!work.untieredTopics().isEmpty()) {
             progress()
                     .warning("leave tiering off for " + String.join(", ", work.untieredTopics())

@@ -143,11 +143,11 @@ public final class RollbackCommand extends ToolCommand {
             LossCheck.Forecast forecast = losses.beforeExport();
             forecast.retirement().printPlan();
             forecast.losses().forEach(loss -> found.add(losses.asObstacle(loss)));
-            losses.gaps().obstacle().ifPresent(found::add);
             new ReplicaGuard(run)
                     .objection()
                     .ifPresent(late -> found.add(late.asReasonFor("the plugin would have to stay")));
         }
+        losses.gaps().obstacle().ifPresent(found::add);
         return found;
     }
 

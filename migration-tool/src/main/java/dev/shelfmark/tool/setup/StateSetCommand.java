@@ -17,6 +17,7 @@ import dev.shelfmark.tool.support.groups.SkipOption;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.log.CatalogueGaps;
 import dev.shelfmark.tool.support.log.Gap;
+import dev.shelfmark.tool.support.log.GivenUpGaps;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -202,6 +203,7 @@ public final class StateSetCommand extends ToolCommand {
                     cluster,
                     target().listing(),
                     context().now());
+            gaps = GivenUpGaps.notAccepted(gaps, target().listing(), clusterId);
             if (!gaps.isEmpty() && !clusterId.equals(acceptDataLoss)) {
                 throw CommandException.refused(
                         "the catalogue has no segment for records that brokers consider to be tiered: "
@@ -214,6 +216,9 @@ public final class StateSetCommand extends ToolCommand {
                     .clear(CatalogueGaps.lostRanges(gaps, cluster).stream()
                             .map(LostRange::whilePaused)
                             .toList());
+            if (!gaps.isEmpty()) {
+                progress().note(GivenUpGaps.HOW_TO_RECORD);
+            }
         }
     }
 }

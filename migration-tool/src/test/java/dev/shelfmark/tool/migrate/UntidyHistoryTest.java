@@ -342,7 +342,9 @@ final class UntidyHistoryTest extends TieredCluster {
         assertThat(migrate(accept).exits(1).err()).contains("Wait for the partition's next upload");
 
         tier(200, 299);
-        assertThat(migrate(accept).exits(0).warnings()).anyMatch(line -> line.contains("only after the cutover"));
+        Result migrated = migrate(accept).exits(0);
+        assertThat(migrated.warnings()).anyMatch(line -> line.contains("only after the cutover"));
+        assertThat(migrated.nextSteps()).last().asString().contains("'shelfmark repair --retire TOPIC'");
     }
 
     @Test

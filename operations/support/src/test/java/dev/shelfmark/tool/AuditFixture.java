@@ -62,6 +62,14 @@ public record AuditFixture(CatalogueStore store, PartitionKey key, String topic)
                 .build();
     }
 
+    /** The row with which {@code repair} records that these offsets of one epoch were given up. */
+    public static SegmentRecord givenUp(int epoch, long start, long end) {
+        return segment(SegmentState.DELETE_SEGMENT_FINISHED, start, end, Map.of(epoch, start), Duration.ofDays(30))
+                .toBuilder()
+                .brokerId(SegmentRecord.GIVEN_UP_GAP)
+                .build();
+    }
+
     /** Writes records, each with a version of its own, and a summary that is true of them. */
     public AuditFixture put(SegmentRecord... segments) {
         for (SegmentRecord segment : segments) {

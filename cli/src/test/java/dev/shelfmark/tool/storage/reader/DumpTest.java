@@ -249,6 +249,19 @@ final class DumpTest {
     }
 
     @Test
+    void aGivenUpGapIsOnlyANoteIfASegmentFollowsIt() throws IOException {
+        orders.write(1).upload();
+        uploadDeleted();
+        orders.rows.put(AuditFixture.givenUp(0, 2, 3));
+        leaderReports(0, 4);
+        dump(BROKERS).exits(1);
+
+        orders.write(1).upload();
+
+        assertThat(dump(BROKERS).exits(0).notes()).anyMatch(note -> note.contains("2 to 3 of orders-0 were given up"));
+    }
+
+    @Test
     void reportsAGapBeforeTheLocalLogButNotTheUntieredEnd() throws IOException {
         orders.write(1).upload();
         uploadDeleted();

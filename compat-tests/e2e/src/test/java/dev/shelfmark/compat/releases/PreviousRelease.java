@@ -17,7 +17,7 @@ import java.util.Map;
 import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 
 /** The plugin and the command of the previous release. They are built from the repository's history once, and kept in {@code target}. */
-final class PreviousRelease {
+public final class PreviousRelease {
 
     static final String VERSION = "0.11.0";
 
@@ -38,7 +38,7 @@ final class PreviousRelease {
     }
 
     /** Returns the directory of the release's jars for a store. */
-    static Path pluginDirectory(String store) throws IOException {
+    public static Path pluginDirectory(String store) throws IOException {
         build();
         return SOURCES.resolve(store + "-store/target/shelfmark-" + store + "-" + VERSION);
     }

@@ -16,6 +16,7 @@ import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import dev.shelfmark.tool.support.log.CatalogueGaps;
 import dev.shelfmark.tool.support.log.Gap;
+import dev.shelfmark.tool.support.log.GivenUpGaps;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -59,6 +60,11 @@ public final class MissingOffsets {
                 leaders, run.clusterId, run.store, Answer.onlyKnown(leaders.tiered(run.kafka.tieredPartitions())));
     }
 
+    /** Leaves out the gaps that were given up before, and that the plugin passes. */
+    private static List<Gap> losses(Migration run, List<Gap> gaps) {
+        return GivenUpGaps.notAccepted(gaps, run.store.listing(), run.clusterId);
+    }
+
     /** Describes missing offsets in a few words. */
     public static String describe(List<Gap> gaps) {
         return "no segment is known for " + Gap.count(gaps) + " tiered offsets: " + Gap.describe(gaps);
@@ -92,7 +98,7 @@ public final class MissingOffsets {
         run.cancellation.endIn(run.options.deadline());
         List<Gap> gaps = List.of();
         try {
-            gaps = find(run, () -> {}, run.kafka).stream()
+            gaps = losses(run, find(run, () -> {}, run.kafka)).stream()
                     .filter(gap -> !run.acceptedLoss.covers(gap))
                     .toList();
         } catch (CommandException | StoreException e) {
@@ -111,10 +117,11 @@ public final class MissingOffsets {
      */
     private static Optional<Obstacle> obstacle(
             Migration run,
-            List<Gap> gaps,
+            List<Gap> found,
             Supplier<@Nullable BucketComparison> bucket,
             Function<MissingRecords, String> advice) {
-        run.acceptedLoss.found(gaps);
+        List<Gap> gaps = losses(run, found);
+        run.acceptedLoss.found(found, gaps);
         if (gaps.isEmpty()) {
             return Optional.empty();
         }

@@ -17,23 +17,37 @@ public final class AcceptedOffsets {
     private final long limit;
     private final Map<TopicIdPartition, RangeSet<Long>> accepted = new HashMap<>();
     private List<Gap> gaps = List.of();
+    private long count;
     private boolean hasLooked;
 
     AcceptedOffsets(long limit) {
         this.limit = limit;
     }
 
-    /** Records the result of a search for missing offsets, which may have found none. */
-    public void found(List<Gap> gaps) {
-        if (!hasLooked && Gap.count(gaps) <= limit) {
-            this.gaps = gaps;
-            gaps.forEach(gap -> accepted.computeIfAbsent(gap.partition(), unused -> TreeRangeSet.create())
-                    .add(gap.offsets()));
+    /**
+     * Records the result of a search for missing offsets, which may have found none.
+     *
+     * @param losses those of the gaps that need to be accepted, because the catalogue has no record that they were given up
+     */
+    public void found(List<Gap> gaps, List<Gap> losses) {
+        if (hasLooked) {
+            return;
         }
         hasLooked = true;
+        this.gaps = gaps;
+        if (Gap.count(losses) <= limit) {
+            count = Gap.count(losses);
+            losses.forEach(gap -> accepted.computeIfAbsent(gap.partition(), unused -> TreeRangeSet.create())
+                    .add(gap.offsets()));
+        }
     }
 
-    /** Returns the accepted offsets, as the first search found them. */
+    /** Returns how many offsets the option has accepted. */
+    public long count() {
+        return count;
+    }
+
+    /** Returns all gaps that the first search has found. Consumer groups need care at each, whether it is accepted or not. */
     public List<Gap> gaps() {
         return gaps;
     }

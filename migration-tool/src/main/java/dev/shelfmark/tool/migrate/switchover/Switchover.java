@@ -155,9 +155,10 @@ public final class Switchover {
      * asked only for the preparation.
      */
     public boolean moveWhenAllowed(Work work) {
+        long accepted = run.acceptedLoss.count();
         String notYet = "the cluster is still " + StateMeaning.name(route.from()) + "; to " + route.step() + ", run "
                 + (route.to() == ClusterState.BRIDGED ? "'shelfmark clean' to delete any orphans, and then '" : "'")
-                + route.command() + " --yes'";
+                + route.command() + (accepted == 0 ? "" : " --accept-missing-offsets " + accepted) + " --yes'";
         if (run.options.prepareOnly) {
             work.postpone();
             run.progress.next("every broker is ready, and " + notYet);

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.dump;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.Iterables;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionDeletion;
@@ -22,6 +23,7 @@ import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.TolerantLeaders;
 import dev.shelfmark.tool.support.kafka.TopicStatus;
+import dev.shelfmark.tool.support.log.GivenUpGaps;
 import dev.shelfmark.tool.support.log.LeaderLog;
 import java.time.Instant;
 import java.util.Comparator;
@@ -32,6 +34,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.Record;
@@ -172,8 +175,16 @@ final class TopicDump {
                             (producer, offsets) -> differences.accept(
                                     "the records of producer " + producer + " within offsets " + offsets + " of " + name
                                             + " are left out, because their transaction does not end in the remote storage. Run the command again once its end is tiered, or add --isolation-level read_uncommitted to print them"));
+            Supplier<GivenUpGaps> givenUp = Suppliers.memoize(() -> GivenUpGaps.read(listing, partition.key()));
             for (OffsetRange offsets : Iterables.concat(reader.gaps(), gapsAtEnds.apply(reader))) {
-                differences.accept("no segment holds offsets " + offsets + " of " + name + "; run 'shelfmark check'");
+                boolean isPassed =
+                        log.slices().stream().anyMatch(slice -> slice.offsets().start() >= offsets.end());
+                if (isPassed && givenUp.get().includesOffsets(offsets.start(), offsets.end())) {
+                    notes.accept("offsets " + offsets + " of " + name + " were given up, so consumers pass them too");
+                } else {
+                    differences.accept(
+                            "no segment holds offsets " + offsets + " of " + name + "; run 'shelfmark check'");
+                }
             }
             noteEnd(name, reader);
         }

@@ -23,6 +23,9 @@ final class ChangeReason {
         if (change.segmentId().isEmpty()) {
             return null;
         }
+        if (Actor.isOfGap(change.brokerId())) {
+            return change.brokerId() == Actor.GIVEN_UP_GAP ? "gap given up" : "given-up gap ended";
+        }
         if (Actor.isRepair(change.brokerId())) {
             return "repair";
         }

@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.repair;
 
 import com.google.common.collect.RangeSet;
+import com.google.common.collect.Sets;
 import com.google.common.collect.TreeRangeSet;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionKey;
@@ -24,7 +25,9 @@ import dev.shelfmark.tool.support.log.CatalogueGaps;
 import dev.shelfmark.tool.support.log.Gap;
 import dev.shelfmark.tool.support.log.Gap.Position;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -52,9 +55,12 @@ final class LostOffsets {
     private final @Nullable GroupGuard guard;
 
     /** The gaps in partitions that stay in use, and in those that are paused or that the repair will lock. */
-    private final List<Gap> inUse = new ArrayList<>();
+    private final Set<Gap> inUse = new LinkedHashSet<>();
 
-    private final List<Gap> paused = new ArrayList<>();
+    private final Set<Gap> paused = new LinkedHashSet<>();
+
+    /** The gaps of the named topics that were given up earlier, and in which a stopped group may be waiting by now. */
+    private final Set<Gap> earlier = new LinkedHashSet<>();
 
     /** The gaps that are safe for every group, unless the operator has accepted it. */
     private final List<Gap> cleared = new ArrayList<>();
@@ -100,30 +106,35 @@ final class LostOffsets {
     void beforeRepair() {
         if (guard != null) {
             guard.check(unpassed(paused));
-            clear(guard, inUse);
+            rechecks.add(guard.clear(unpassed(Sets.union(inUse, earlier))));
+            cleared.addAll(inUse);
         }
     }
 
     /** Takes the groups past the gaps that remain in locked or paused partitions, whose rows have been repaired. */
     void beforeResuming(CheckScope scope) {
         if (guard != null) {
-            clear(guard, find(scope).stream().map(GivenUp::gap).toList());
+            List<Gap> gaps = find(scope).stream().map(GivenUp::gap).toList();
+            rechecks.add(guard.clear(unpassed(gaps)));
+            cleared.addAll(gaps);
         }
     }
 
-    private void clear(GroupGuard groups, List<Gap> gaps) {
-        rechecks.add(groups.clear(unpassed(gaps)));
-        cleared.addAll(gaps);
+    /** Whether a finding is a gap that this run gives up. */
+    boolean givesUp(Finding finding) {
+        Gap gap = finding.gap();
+        return gap != null && gap.position() != Position.ON_DISK && (inUse.contains(gap) || paused.contains(gap));
     }
 
-    /** Says what was given up, looks at the groups again, and returns whether all are still safe. */
+    /** Records what was given up, looks at the groups again, and returns whether all are still safe. */
     boolean afterRepair() {
+        new GapRecords(session, checker).update(cleared);
         print("gave up ", cleared);
         return rechecks.stream().filter(recheck -> !recheck.isStillClear()).count() == 0;
     }
 
     /** Returns the ranges of the gaps that some running broker would not take consumers past. */
-    private List<LostRange> unpassed(List<Gap> gaps) {
+    private List<LostRange> unpassed(Collection<Gap> gaps) {
         boolean allPass = gaps.stream().anyMatch(Gap::isInner) && allBrokersPass();
         Map<Boolean, List<Gap>> byPause = gaps.stream()
                 .filter(gap -> !(allPass && gap.isInner()))
@@ -179,6 +190,9 @@ final class LostOffsets {
             retired.forEach(finding -> examinedRows.add(finding.identity()));
             if (!retired.isEmpty() && scope.mode() == CatalogueMode.IN_USE) {
                 requireLeader(partition, retired.get(0));
+            }
+            if (scope.mode() == CatalogueMode.IN_USE && policy.isRetirable(partition.place())) {
+                earlier.addAll(partition.givenUp());
             }
             RangeSet<Long> ofRetired = offsets(retired, all -> true);
             boolean hasLeader =

@@ -23,6 +23,7 @@ import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.log.CatalogueGaps;
 import dev.shelfmark.tool.support.log.Gap;
+import dev.shelfmark.tool.support.log.GivenUpGaps;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -295,7 +296,10 @@ record OfflineRepair(
 
     private List<Gap> gaps(Brokers brokers, Set<PartitionKey> leaderless) {
         List<Gap> gaps = CatalogueGaps.find(brokers, session.store().store(), id -> !leaderless.contains(keyOf(id)));
-        return CatalogueGaps.withoutExpired(gaps, brokers, session.listing(), checker.now());
+        return GivenUpGaps.notAccepted(
+                CatalogueGaps.withoutExpired(gaps, brokers, session.listing(), checker.now()),
+                session.listing(),
+                checker.clusterId());
     }
 
     private PartitionKey keyOf(TopicIdPartition id) {

@@ -222,7 +222,8 @@ final class PartitionRepair implements Repair {
         checker.checkEach(CheckScope.locked(batch), partition -> {
             Optional<String> obstacle = obstacleAfterRepair(partition);
             if (obstacle.isEmpty()) {
-                provable.add(new CheckedPartition(partition.place(), List.of(), Set.of(), partition.newestVersion()));
+                provable.add(new CheckedPartition(
+                        partition.place(), List.of(), List.of(), Set.of(), partition.newestVersion()));
                 return;
             }
             boolean isQuarantined = !quarantinesOf(partition).isEmpty();

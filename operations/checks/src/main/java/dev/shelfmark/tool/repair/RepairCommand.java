@@ -62,6 +62,7 @@ public final class RepairCommand extends ToolCommand {
             split = ",",
             description = "Retire the finished rows of these topics (names, patterns or ids) if their objects are"
                     + " lost, their topic is deleted or no longer tiered, or their records are not in the log."
+                    + " Also records the topics' gaps as given up, so that they no longer count as a loss."
                     + " For a lost segment, the command first asks the leader, and protects the consumer groups"
                     + " unless the brokers take them past the gap. Kafka may then move the log start offset permanently, so first "
                     + ClusterIdentity.CHECK_FIRST + ".")

@@ -152,16 +152,48 @@ final class RepairExecutor {
      * @return false if the partition has changed since
      */
     boolean beginGeneration(Finding.Place place, PartitionSummary proved, long version) {
-        PartitionSummary next = new PartitionSummary(
-                version,
-                proved.version() == 0 ? place.topic() : proved.topicName(),
-                proved.liveSegments(),
-                proved.maxOffsetSpan(),
-                proved.deletion(),
-                Collections.emptyNavigableMap());
+        PartitionSummary next = at(version, proved, place.topic());
         // A conflict may be caused by our own earlier attempt, if its response was lost, so read back the result.
         retry(() -> send(place.key(), new PartitionCommit(proved.lastCommit(), next, List.of(), List.of())));
         return store.listing().summary(place.key()).version() >= version;
+    }
+
+    /** Writes a row that stands for a gap. It is deleted from the start, and so changes only the summary's version. */
+    void putGapRow(PartitionKey key, String topic, SegmentRecord row) {
+        retry(() -> {
+            List<SegmentRecord> stored = new ArrayList<>();
+            PartitionSummary summary = store.read(key, new Selection.ById(Set.of(row.segmentId())), stored::add);
+            if (stored.stream().anyMatch(earlier -> earlier.brokerId() == row.brokerId())) {
+                return;
+            }
+            long version = summary.version() + 1;
+            // Without an entry in the history, a feed would take the row's version for a lost change.
+            StateChange change = new StateChange.OfSegment(
+                    version,
+                    row.segmentId(),
+                    stored.isEmpty() ? null : row.state(),
+                    row.state(),
+                    row.brokerId(),
+                    row.eventTimestampMs());
+            commit(
+                    key,
+                    new PartitionCommit(
+                            summary.lastCommit(),
+                            at(version, summary, topic),
+                            List.of(row.toBuilder().version(version).build()),
+                            List.of(change)));
+        });
+    }
+
+    /** Returns a commit's summary that changes nothing but the version, and names the topic of a new partition. */
+    private static PartitionSummary at(long version, PartitionSummary summary, String topic) {
+        return new PartitionSummary(
+                version,
+                summary.version() == 0 ? topic : summary.topicName(),
+                summary.liveSegments(),
+                summary.maxOffsetSpan(),
+                summary.deletion(),
+                Collections.emptyNavigableMap());
     }
 
     private void raiseHighestOffset(PartitionKey key, Finding.RaiseHighestOffset raise) {

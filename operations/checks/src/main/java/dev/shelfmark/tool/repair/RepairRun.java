@@ -25,6 +25,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +56,9 @@ final class RepairRun implements AutoCloseable {
     /** Selects the findings that must be left alone in a mode, although the policy permits their repair. */
     private final BiPredicate<Finding, CatalogueMode> isHeldBack;
 
+    /** Selects the gaps that the operator gives up with this run. */
+    private final Predicate<Finding> isGivenUp;
+
     private final List<CheckSummary> summaries = new ArrayList<>();
     private final Set<String> topicsToRetire = new TreeSet<>();
     private long repaired;
@@ -66,18 +70,20 @@ final class RepairRun implements AutoCloseable {
             ConsistencyChecker checker,
             RepairPolicy policy,
             @Nullable RepairExecutor executor,
-            BiPredicate<Finding, CatalogueMode> isHeldBack) {
+            BiPredicate<Finding, CatalogueMode> isHeldBack,
+            Predicate<Finding> isGivenUp) {
         this.session = session;
         this.checker = checker;
         this.policy = policy;
         this.executor = executor;
         this.isHeldBack = isHeldBack;
+        this.isGivenUp = isGivenUp;
         this.table = session.newTable(checker.advice());
     }
 
     /** Returns a run that prints what it would do. */
     static RepairRun previewing(CheckSession session, ConsistencyChecker checker, RepairPolicy policy) {
-        return new RepairRun(session, checker, policy, null, (finding, mode) -> false);
+        return new RepairRun(session, checker, policy, null, (finding, mode) -> false, finding -> false);
     }
 
     /** Returns a run that repairs what the policy selects. */
@@ -87,7 +93,7 @@ final class RepairRun implements AutoCloseable {
             RepairPolicy policy,
             RepairExecutor executor,
             LostOffsets lostOffsets) {
-        return new RepairRun(session, checker, policy, executor, lostOffsets::isUnexamined);
+        return new RepairRun(session, checker, policy, executor, lostOffsets::isUnexamined, lostOffsets::givesUp);
     }
 
     /** Runs over a single scope, then completes and closes this run. */
@@ -189,6 +195,9 @@ final class RepairRun implements AutoCloseable {
         return finding -> {
             if (failed.contains(finding)) {
                 return Outcome.NOT_APPLIED;
+            }
+            if (isGivenUp.test(finding)) {
+                return Outcome.GIVEN_UP;
             }
             return selected.contains(finding) ? success : outcomeOfUnrepaired(finding);
         };

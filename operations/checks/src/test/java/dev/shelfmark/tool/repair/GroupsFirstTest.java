@@ -68,7 +68,12 @@ final class GroupsFirstTest extends TieredCluster {
         assertThat(groups.offset("billing", PARTITION)).isEqualTo(100);
 
         repair(RETIRE).exits(0);
-        repair(" --yes --retire others").exits(1);
+        repair(" --yes --retire others").exits(0);
+        check("").exits(0);
+    }
+
+    @Test
+    void anInnerGapThatNobodyHasGivenUpComesWithoutACommandForTheGroups() {
         Shell.Result check = check("").exits(1);
         assertThat(check.err()).contains("takes consumers past a gap between two segments");
         assertThat(check.out()).as("one row, without a command").matches("[^\n]*\nGAP,[^\n]*,100,199,[^\n]*,\\s*");

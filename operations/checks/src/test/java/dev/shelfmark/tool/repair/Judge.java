@@ -103,11 +103,6 @@ final class Judge {
         requireNo("intact records that stay unreadable", unreadable);
     }
 
-    /** Whether a finding is only about records that the operator has given up. */
-    boolean isGivenUp(Printed finding) {
-        return finding.kind().equals("GAP") && givenUp.containsAll(log.records(finding.first(), finding.last() + 1));
-    }
-
     /** The leader's disk counts only for the records that it has yet to upload, because it will drop the others. */
     private Set<Message> readableRecords() {
         ModelReads reads = cluster.reads();

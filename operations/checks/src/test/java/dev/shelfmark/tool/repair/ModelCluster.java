@@ -242,7 +242,7 @@ final class ModelCluster {
     }
 
     void purgeDeletedRows() {
-        catalogue.edit(rows -> rows.values().removeIf(row -> !row.state().live()));
+        catalogue.edit(rows -> rows.values().removeIf(row -> !row.state().live() && !row.isGivenUpGap()));
         tell("the rows of deleted segments are purged");
     }
 

@@ -9,6 +9,7 @@ import com.google.common.collect.Sets;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
 import dev.shelfmark.tool.repair.ModelBucket.Upload;
+import dev.shelfmark.tool.repair.ModelLog.Message;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -65,7 +66,7 @@ final class Operator {
         List<Printed> findings = Printed.in(check, cluster.bucket);
         assertThat(check.exit()).as(() -> cluster.story() + check.err()).isEqualTo(findings.isEmpty() ? 0 : 1);
         judge.examine(findings);
-        return findings.stream().filter(finding -> !judge.isGivenUp(finding)).toList();
+        return findings;
     }
 
     /** Cleans before the repair as well as after it, because {@code clean} must be safe in either order. */

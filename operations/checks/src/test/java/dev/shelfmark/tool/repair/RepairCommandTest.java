@@ -79,7 +79,7 @@ final class RepairCommandTest extends TieredCluster {
         assertThat(state(lost)).isEqualTo(COPY_SEGMENT_FINISHED);
 
         repair(" --yes --retire orders").exits(0);
-        assertThat(kinds()).containsExactly("GAP");
+        assertThat(kinds()).isEmpty();
 
         upload(lost);
         assertThat(clean("").exits(1).err()).contains("row was retired", "no object may be deleted");
@@ -434,12 +434,12 @@ final class RepairCommandTest extends TieredCluster {
     }
 
     @Test
-    void gapLeftByRetiringGetsTheOnlyAdviceAndFailsOnlyARepairWithoutTheBucket() {
+    void aLastGapLeftByRetiringFailsOnlyARepairWithoutTheBucket() {
         row(segment(100, 199));
         localStart(200);
 
         assertThat(repair(" --yes --retire orders --trust-bucket").exits(0).err())
-                .contains("repaired 1", "1 x MISSING_OBJECT", "found no usable segment for these offsets")
+                .contains("repaired 1", "1 x MISSING_OBJECT", "gave up offsets 100 to 199 of orders-7, at an end")
                 .doesNotContain(FindingCause.ROW_WITHOUT_OBJECT.kind().advice());
         shell.runConfigured("repair --yes --retire orders" + BROKERS).exits(1);
         repair(" --yes" + LOSE).exits(0);

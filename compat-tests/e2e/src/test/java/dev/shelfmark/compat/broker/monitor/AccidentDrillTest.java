@@ -11,7 +11,9 @@ import dev.shelfmark.compat.broker.monitor.Accident.Reach;
 import dev.shelfmark.compat.broker.monitor.WatchedCluster.Checks;
 import dev.shelfmark.compat.broker.monitor.WatchedCluster.Manager;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
+import dev.shelfmark.compat.releases.PreviousRelease;
 import dev.shelfmark.servers.PgBouncer;
+import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -124,6 +127,67 @@ final class AccidentDrillTest {
             }
         }
         softly.assertAll();
+    }
+
+    /** The broker runs the previous release, which knows nothing about the record of a gap, and purges as it always has. */
+    @Test
+    void givingUpASegmentEndsItsAlertButNoLaterOne(@TempDir Path directory) throws Exception {
+        String previousPlugin = PreviousRelease.pluginDirectory("jdbc") + "/*";
+        try (WatchedCluster watched = new WatchedCluster(Manager.SHELFMARK, directory)) {
+            watched.broker().configure("rlmm.config.deleted.segments.retention.ms", "60000");
+            watched.broker().configure("rlmm.config.purge.interval.ms", "1000");
+            watched.restartWith("remote.log.metadata.manager.class.path", previousPlugin);
+            TieredTopic orders = watched.cluster().create(TopicSpec.named("orders", 1));
+            Accidents.write(orders);
+            orders.awaitTiered(0);
+            Path bucket = Accidents.objectsOf(orders);
+            Path attic = Files.createDirectory(directory.resolve("attic"));
+            String lost = Accidents.segment(orders, 4);
+            Supplier<List<SegmentRecord>> deletedRows =
+                    () -> watched.catalogue().records(watched.cluster().clusterId(), orders.id(), 0).stream()
+                            .filter(row -> !row.state().live())
+                            .toList();
+
+            moveObjects(lost, bucket, attic);
+            awaitLoss(watched, "MISSING_OBJECT");
+            watched.mend("repair --retire orders");
+            eventually(watched, () -> assertAllIsWell(watched));
+
+            eventually(
+                    watched, () -> assertThat(deletedRows.get()).singleElement().matches(SegmentRecord::isGivenUpGap));
+            String newCheck = "shelfmark_monitor_last_success_timestamp_seconds > "
+                    + Instant.now().getEpochSecond();
+            eventually(
+                    watched,
+                    () -> assertThat(watched.prometheus().query(newCheck)).hasSize(2));
+            softly.check(() -> assertAllIsWell(watched));
+
+            Accidents.deleteBehindTheLeader(watched.catalogue(), orders, 6);
+            awaitLoss(watched, "GAP");
+            watched.mend("repair --retire orders");
+            eventually(watched, () -> assertAllIsWell(watched));
+
+            moveObjects(lost, attic, bucket);
+            watched.mend("repair");
+            softly.assertThat(deletedRows.get())
+                    .filteredOn(SegmentRecord::isGivenUpGap)
+                    .hasSize(1);
+            eventually(watched, () -> assertAllIsWell(watched));
+            Accidents.deleteBehindTheLeader(watched.catalogue(), orders, 4);
+            awaitLoss(watched, "GAP");
+        }
+        softly.assertAll();
+    }
+
+    private static void moveObjects(String segment, Path from, Path to) throws IOException {
+        for (String suffix : List.of(".log", ".indexes", ".rsm-manifest")) {
+            Files.move(from.resolve(segment + suffix), to.resolve(segment + suffix));
+        }
+    }
+
+    private void awaitLoss(WatchedCluster watched, String kind) {
+        Prometheus.Signal alert = new Prometheus.Signal("ShelfmarkCheckFoundLoss", kind, "orders");
+        eventually(watched, () -> assertThat(watched.prometheus().firing()).contains(alert));
     }
 
     private void drill(WatchedCluster watched, List<Accident> accidents) throws Exception {

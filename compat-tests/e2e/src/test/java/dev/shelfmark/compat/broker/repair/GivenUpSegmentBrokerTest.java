@@ -91,7 +91,9 @@ class GivenUpSegmentBrokerTest {
             assertThat(lagging.received).isEqualTo(site.intactFrom(10));
             // Without the marker, the aborted records count as committed.
             assertThat(transactional.received).isEqualTo(site.intactFrom(0)).contains((long) ABORTED_FROM);
-            assertThat(site.shelfmark("check", 1)).contains("1 x GAP");
+            assertThat(site.shelfmark("check --only GAP", 0))
+                    .contains("consumers pass the gap in orders-0 (offsets " + lost.startOffset() + " to ");
+            site.shelfmark("repair --yes", 0);
 
             // The leader now answers for the old gap with later records, which must not count as serving it.
             SegmentRecord before = site.lose(lost.startOffset() - 1);
@@ -106,11 +108,11 @@ class GivenUpSegmentBrokerTest {
                 Group lagging = site.group("lagging", 10, Map.of())) {
             SegmentRecord lost = site.lose(MARKER);
             site.shelfmark(site.apply, 0);
-            String rollback = "rollback --metadata-topic-partitions 50 --accept-missing-offsets "
-                    + (lost.endOffset() - lost.startOffset() + 1);
+            String rollback = "rollback --metadata-topic-partitions 50";
 
             assertThat(site.shelfmark(rollback + " --yes", 1))
                     .contains("must read up to offset " + (lost.endOffset() + 1), "Let lagging read");
+            assertThat(site.shelfmark(rollback + " --dry-run", 1)).contains("Let lagging read");
             site.shelfmark(rollback + " --dry-run --accept-skipping lagging", 0);
 
             lagging.readUpTo(site.end());
@@ -135,8 +137,9 @@ class GivenUpSegmentBrokerTest {
 
             // A share group waits at the gap, so the command lets the operator give the segment up before the upload.
             site.shelfmark(site.apply + " --accept-skipping lagging", 0);
+            site.shelfmark("check --trust-bucket --only GAP", 1);
             site.forceAnUpload(work, last);
-            site.shelfmark(site.apply, 0);
+            site.shelfmark("check --only GAP", 0);
 
             long end = site.end();
             lagging.readUpTo(end);
@@ -200,7 +203,7 @@ class GivenUpSegmentBrokerTest {
         /** Deletes the records of the segment that holds this offset from the bucket. */
         SegmentRecord lose(long offset) {
             SegmentRecord segment = catalogue.records(cluster.clusterId(), orders.id(), 0).stream()
-                    .filter(row -> row.startOffset() <= offset && offset <= row.endOffset())
+                    .filter(row -> row.finished() && row.holds(offset))
                     .findAny()
                     .orElseThrow();
             deleteObjects(cluster.remoteTier(), TextualId.of(segment.segmentId()) + ".log");

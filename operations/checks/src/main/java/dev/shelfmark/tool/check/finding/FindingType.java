@@ -95,8 +95,8 @@ public enum FindingType {
                     + " takes consumers past a gap between two segments. If the gap is at either end of the tiered"
                     + " log, Kafka may drop those offsets permanently at the next leader change.",
             "Run 'shelfmark check' with --bucket to look for the objects. If they exist, follow"
-                    + " docs/guides/repair.md. If they are gone, and the gap is at an end, the command shows how to"
-                    + " move consumers past it."),
+                    + " docs/guides/repair.md. If they are gone, 'shelfmark repair --retire TOPIC' records that you have"
+                    + " given the offsets up, which ends the finding as soon as a segment follows the gap."),
     LATE_REPLICA(
             "A replica lacks the leader epochs of the partition's first records. While it leads, consumers cannot"
                     + " read those records, and Kafka deletes them unless the plugin holds the replica back.",

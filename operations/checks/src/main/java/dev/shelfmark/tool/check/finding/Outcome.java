@@ -7,6 +7,7 @@ public enum Outcome {
     NEEDS_RETIRE("needs --retire"),
     WOULD_REPAIR("would repair"),
     REPAIRED("repaired"),
+    GIVEN_UP("given up"),
     NOT_APPLIED("not applied"),
     PLANNED("planned"),
     DELETED("deleted");
@@ -23,6 +24,6 @@ public enum Outcome {
 
     /** Whether the finding is gone, so that it needs no advice. */
     public boolean isResolved() {
-        return this == REPAIRED || this == DELETED;
+        return this == REPAIRED || this == GIVEN_UP || this == DELETED;
     }
 }

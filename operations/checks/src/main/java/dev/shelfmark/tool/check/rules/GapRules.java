@@ -22,8 +22,13 @@ public final class GapRules {
 
     /** Replaces the usual advice, which is to search the bucket. */
     private static final String AFTER_SEARCH = "The command found no usable segment for these offsets in the bucket."
-            + " Keep the objects that other findings name, and restore missing ones if you can. Otherwise,"
+            + " Keep the objects that other findings name, and restore missing ones if you can. Otherwise, give the"
+            + " offsets up with 'shelfmark repair --retire TOPIC', which needs a catalogue."
             + " docs/guides/repair.md#move-consumers-past-a-gap says when consumers need your help.";
+
+    private static final String UNTIL_NEXT_UPLOAD = "These offsets were given up, but consumers cannot pass them yet."
+            + " The finding ends with the partition's next upload, which you can force"
+            + " (docs/guides/repair.md#if-the-first-or-last-segment-is-lost).";
 
     private GapRules() {}
 
@@ -96,6 +101,9 @@ public final class GapRules {
         }
         Finding finding =
                 Finding.of(gap.isInner() ? FindingCause.INNER_GAP : FindingCause.GAP, snapshot.place(), gap, detail);
+        if (snapshot.rows().givenUp().includes(gap)) {
+            return finding.withAdvice(UNTIL_NEXT_UPLOAD);
+        }
         return snapshot.objects() == null ? finding : finding.withAdvice(AFTER_SEARCH);
     }
 

@@ -49,6 +49,7 @@ public final class CheckRun {
             "the partition has no leader, so its tiered offsets are unknown. Start one of its"
                     + " replicas or delete the topic, and then run this again";
 
+    private final ConsistencyChecker checker;
     private final Sources sources;
     private final Topics topics;
     private final CheckScope scope;
@@ -70,6 +71,7 @@ public final class CheckRun {
      * @param outcomes null to leave out the outcomes, for example because a repair cannot fix them
      */
     CheckRun(ConsistencyChecker checker, Sources sources, CheckScope scope, @Nullable OutcomeCheck outcomes) {
+        this.checker = checker;
         this.sources = sources;
         this.topics = checker.topics();
         this.scope = scope;
@@ -167,6 +169,7 @@ public final class CheckRun {
         segments += snapshot.rows().live().stream()
                 .filter(row -> row.finished() || row.finishedVersion() != 0)
                 .count();
+        checker.noteGivenUp(snapshot, evaluation.givenUp());
         List<Finding> findings = evaluation.findings();
         // These findings already cover a damaged summary, so unreadableSummaries() must not report it a second time.
         if (!snapshot.rows().unreadable().isEmpty() || findings.stream().anyMatch(Finding::needsRecovery)) {
@@ -179,6 +182,7 @@ public final class CheckRun {
         return new CheckedPartition(
                 snapshot.place(),
                 findings,
+                evaluation.givenUp(),
                 recordOmissions(snapshot),
                 snapshot.rows().newestVersion());
     }

@@ -31,10 +31,13 @@ import dev.shelfmark.tool.support.cluster.Statuses;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.log.Gap;
+import dev.shelfmark.tool.support.log.GivenUpGaps;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +61,7 @@ public final class ConsistencyChecker {
     private final ToolContext context;
     private final ProgressDisplay progress;
     private final Set<String> notes = new LinkedHashSet<>();
+    private final Set<PartitionKey> withGivenUpGaps = new HashSet<>();
 
     private Topics topics;
     private @Nullable BucketIndex index;
@@ -255,6 +259,21 @@ public final class ConsistencyChecker {
         return notes;
     }
 
+    /** Remembers a partition that has given-up gaps on record, and adds a note for each of these gaps. */
+    void noteGivenUp(PartitionSnapshot snapshot, List<Gap> gaps) {
+        GivenUpGaps recorded = snapshot.rows().givenUp();
+        if (!recorded.isEmpty()) {
+            withGivenUpGaps.add(snapshot.key());
+        }
+        gaps.forEach(gap -> notes.add(
+                "consumers pass the gap in " + gap + ", which was given up at " + Formats.time(recorded.timeOf(gap))));
+    }
+
+    /** The partitions in which the runs so far have found the record of a given-up gap. */
+    public Set<PartitionKey> partitionsWithGivenUpGaps() {
+        return Set.copyOf(withGivenUpGaps);
+    }
+
     /**
      * Passes all findings to the consumer, first those about the whole cluster, and then those of each partition.
      *
@@ -314,6 +333,13 @@ public final class ConsistencyChecker {
     /** Passes the result for each partition of a scope to the consumer, even if the partition has no findings. */
     public void checkEach(CheckScope scope, Consumer<CheckedPartition> checked) {
         new CheckRun(this, sources, scope, null).forEachPartition((partition, snapshot) -> checked.accept(partition));
+        progress.end();
+    }
+
+    /** Passes a current snapshot of each of these partitions to the consumer. */
+    public void readEach(Set<PartitionKey> keys, Consumer<PartitionSnapshot> read) {
+        new CheckRun(this, sources, new CheckScope(CatalogueMode.IN_USE, keys::contains, keys), null)
+                .forEachPartition((partition, snapshot) -> read.accept(snapshot));
         progress.end();
     }
 

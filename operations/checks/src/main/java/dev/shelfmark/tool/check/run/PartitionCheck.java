@@ -11,6 +11,8 @@ import dev.shelfmark.tool.check.rules.SegmentRules;
 import dev.shelfmark.tool.check.snapshot.CatalogueMode;
 import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
 import dev.shelfmark.tool.check.snapshot.Topics;
+import dev.shelfmark.tool.support.log.Gap;
+import dev.shelfmark.tool.support.log.GivenUpGaps;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -36,8 +38,27 @@ final class PartitionCheck {
     private static final int MAX_READS = 5;
     private static final Backoff PAUSES = new Backoff(Duration.ofMillis(50), Duration.ofMillis(100));
 
-    /** One read of a partition, with the resulting findings. */
-    record Evaluation(PartitionSnapshot snapshot, List<Finding> findings) {
+    /**
+     * One read of a partition, with the resulting findings.
+     *
+     * @param givenUp the gaps that are no findings, because they were given up, and the plugin passes them
+     */
+    record Evaluation(PartitionSnapshot snapshot, List<Finding> findings, List<Gap> givenUp) {
+
+        /** Applies the rules that compare the rows with the objects and with the log. */
+        static Evaluation ofSegments(PartitionSnapshot snapshot) {
+            GivenUpGaps recorded = snapshot.rows().givenUp();
+            List<Finding> findings = new ArrayList<>();
+            List<Gap> givenUp = new ArrayList<>();
+            for (Finding finding : SegmentRules.evaluate(snapshot)) {
+                if (finding.gap() != null && recorded.accepts(finding.gap())) {
+                    givenUp.add(finding.gap());
+                } else {
+                    findings.add(finding);
+                }
+            }
+            return new Evaluation(snapshot, findings, givenUp);
+        }
 
         long version() {
             return snapshot.rows().summary().version();
@@ -87,7 +108,7 @@ final class PartitionCheck {
                         .filter(finding -> finding.cause() != FindingCause.SUMMARY_MISMATCH)
                         .filter(finding -> inEveryRead.contains(finding.identity()))
                         .toList();
-                return new Evaluation(latest.snapshot(), confirmed);
+                return new Evaluation(latest.snapshot(), confirmed, latest.givenUp());
             }
             if (reads > 1) {
                 Ticker.SYSTEM.sleep(PAUSES.pause(reads));
@@ -101,17 +122,18 @@ final class PartitionCheck {
 
     private Evaluation evaluate(PartitionSnapshot listed) {
         PartitionSnapshot snapshot = reader.withObjects(listed);
-        List<Finding> ofSegments = SegmentRules.evaluate(snapshot);
-        if (ofSegments.stream().anyMatch(finding -> needsCurrentLog(finding, snapshot))) {
-            ofSegments = SegmentRules.evaluate(reader.withCurrentLog(snapshot));
+        Evaluation ofSegments = Evaluation.ofSegments(snapshot);
+        if (ofSegments.findings().stream().anyMatch(finding -> needsCurrentLog(finding, snapshot))) {
+            ofSegments = Evaluation.ofSegments(reader.withCurrentLog(snapshot));
         }
         if (snapshot.rows().isExcerpt()
-                && (ofSegments.stream().anyMatch(PartitionCheck::isLoss) || reader.omitsEarlierLog(snapshot))) {
+                && (ofSegments.findings().stream().anyMatch(PartitionCheck::isLoss)
+                        || reader.omitsEarlierLog(snapshot))) {
             // Read the whole partition, because the rows outside the excerpt may show that the records have expired, or
             // that another segment holds them.
             return evaluate(snapshot.withRows(reader.readRows(snapshot.key())));
         }
-        List<Finding> findings = new ArrayList<>(ofSegments);
+        List<Finding> findings = new ArrayList<>(ofSegments.findings());
         findings.addAll(RowRules.evaluate(snapshot));
         List<Quarantine> quarantines = topics.quarantineStatus()
                 .quarantinesAt(snapshot.key(), snapshot.rows().summary().version());
@@ -119,7 +141,7 @@ final class PartitionCheck {
             findings.add(Finding.ofQuarantines(snapshot.place(), quarantines));
         }
         findings.sort(Comparator.comparing(Finding::cause));
-        return new Evaluation(snapshot, findings);
+        return new Evaluation(snapshot, findings, ofSegments.givenUp());
     }
 
     private static boolean isLoss(Finding finding) {

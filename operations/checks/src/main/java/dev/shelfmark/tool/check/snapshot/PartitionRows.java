@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.check.snapshot;
 
+import com.google.common.collect.Iterables;
 import dev.shelfmark.catalogue.rules.DeletionMark;
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentIdOrder;
@@ -9,7 +10,9 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.Excerpt;
 import dev.shelfmark.store.admin.Pages;
 import dev.shelfmark.store.admin.PartitionScan;
+import dev.shelfmark.tool.support.log.Actor;
 import dev.shelfmark.tool.support.log.Gap;
+import dev.shelfmark.tool.support.log.GivenUpGaps;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -30,8 +33,9 @@ import org.jspecify.annotations.Nullable;
  * @param summaryError why the summary cannot be read or does not match its last commit, or null. If there is an error,
  *     {@code summary} contains only a version
  * @param partialVersion the highest version that is left of a commit that is only partly there, or 0
- * @param byId the live rows by start offset, then the deleted rows
+ * @param byId the live rows by start offset, then the deleted rows, without those that stand for gaps
  * @param byState the same rows in the same order, grouped by state
+ * @param ofGaps the rows that stand for gaps, which are or were given up
  * @param unreadable the error for each unreadable row, by segment id. An unreadable summary is listed under the empty
  *     string
  * @param excerpt the part of the partition that a quick check read; null if the whole partition was read
@@ -42,6 +46,7 @@ public record PartitionRows(
         long partialVersion,
         Map<UUID, SegmentRecord> byId,
         Map<SegmentState, List<SegmentRecord>> byState,
+        List<SegmentRecord> ofGaps,
         Map<String, String> unreadable,
         @Nullable Excerpt excerpt) {
 
@@ -49,17 +54,34 @@ public record PartitionRows(
     public static PartitionRows of(Excerpt excerpt) {
         Map<UUID, SegmentRecord> rows = inOrder(excerpt.segments());
         rows.replaceAll((id, row) -> DeletionMark.applyTo(row, excerpt.summary()));
-        return new PartitionRows(excerpt.summary(), null, 0, rows, groupByState(rows.values()), Map.of(), excerpt);
+        return new PartitionRows(
+                excerpt.summary(),
+                null,
+                0,
+                rows,
+                groupByState(rows.values()),
+                ofGaps(excerpt.segments()),
+                Map.of(),
+                excerpt);
     }
 
     private static Map<UUID, SegmentRecord> inOrder(Collection<SegmentRecord> segments) {
         Map<UUID, SegmentRecord> rows = new LinkedHashMap<>();
         segments.stream()
+                .filter(row -> !standsForGap(row))
                 .sorted(Comparator.comparing((SegmentRecord row) -> !row.state().live())
                         .thenComparingLong(SegmentRecord::startOffset)
                         .thenComparing(SegmentRecord::segmentId, SegmentIdOrder::compare))
                 .forEach(row -> rows.put(row.segmentId(), row));
         return rows;
+    }
+
+    private static List<SegmentRecord> ofGaps(Collection<SegmentRecord> rows) {
+        return rows.stream().filter(PartitionRows::standsForGap).toList();
+    }
+
+    private static boolean standsForGap(SegmentRecord row) {
+        return !row.state().live() && Actor.isOfGap(row.brokerId());
     }
 
     private static Map<SegmentState, List<SegmentRecord>> groupByState(Collection<SegmentRecord> rows) {
@@ -86,6 +108,7 @@ public record PartitionRows(
                     .forEach(row -> found.put(row.segmentId(), row));
         }
         Map<UUID, SegmentRecord> rows = inOrder(found.values());
+        List<SegmentRecord> ofGaps = ofGaps(found.values());
         String summaryError = null;
         long version = listedVersion;
         long partialVersion = 0;
@@ -94,7 +117,7 @@ public record PartitionRows(
             try {
                 PartitionSummary summary = partition.summary();
                 rows.replaceAll((id, row) -> DeletionMark.applyTo(row, summary));
-                return new PartitionRows(summary, null, 0, rows, groupByState(rows.values()), unreadable, null);
+                return new PartitionRows(summary, null, 0, rows, groupByState(rows.values()), ofGaps, unreadable, null);
             } catch (StoreException.PartialCommit e) {
                 summaryError = String.valueOf(e.getMessage());
                 // The listing may lack the partition, if the part that is missing is its entry in that list.
@@ -111,7 +134,7 @@ public record PartitionRows(
         }
         PartitionSummary unknown = PartitionSummary.NEW.with(version, new TreeMap<>());
         return new PartitionRows(
-                unknown, summaryError, partialVersion, rows, groupByState(rows.values()), unreadable, null);
+                unknown, summaryError, partialVersion, rows, groupByState(rows.values()), ofGaps, unreadable, null);
     }
 
     /** Leaves out some rows, although the summary goes on counting them. */
@@ -119,7 +142,7 @@ public record PartitionRows(
         Map<UUID, SegmentRecord> rest = new LinkedHashMap<>(byId);
         rest.values().removeIf(isLeftOut);
         return new PartitionRows(
-                summary, summaryError, partialVersion, rest, groupByState(rest.values()), unreadable, excerpt);
+                summary, summaryError, partialVersion, rest, groupByState(rest.values()), ofGaps, unreadable, excerpt);
     }
 
     /** Whether rows may have been left out, in which case they cannot be compared with the summary's count. */
@@ -141,6 +164,11 @@ public record PartitionRows(
         return byId.values();
     }
 
+    /** Returns what the operator has given up. An excerpt may lack some of it. */
+    public GivenUpGaps givenUp() {
+        return new GivenUpGaps(ofGaps, in(SegmentState.COPY_SEGMENT_FINISHED));
+    }
+
     public List<SegmentRecord> live() {
         List<SegmentRecord> live = new ArrayList<>(all());
         live.removeIf(row -> !row.state().live());
@@ -159,7 +187,7 @@ public record PartitionRows(
     /** The highest version found anywhere in the partition. */
     public long newestVersion() {
         long newest = Math.max(summary.version(), partialVersion);
-        for (SegmentRecord row : all()) {
+        for (SegmentRecord row : Iterables.concat(all(), ofGaps)) {
             newest = Math.max(newest, row.version());
         }
         return newest;

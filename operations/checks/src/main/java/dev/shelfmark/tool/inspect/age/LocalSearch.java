@@ -56,7 +56,8 @@ final class LocalSearch {
     /** Reads the local log, and makes sure that it accounts for all records together with the remote segments. */
     void read(PartitionLog log, RemoteSearch remote, Evidence evidence, Runnable step) {
         // Retention may have deleted segments since we asked for the log.
-        if (!remote.hasRead(log.start(), log.localStart()) && !remote.hasRead(currentStartOf(log), log.localStart())) {
+        if (!remote.accountsFor(log.start(), log.localStart())
+                && !remote.accountsFor(currentStartOf(log), log.localStart())) {
             evidence.doubt(
                     "some offsets before " + log.localStart() + " are in no known segment; run 'shelfmark check'");
         }

@@ -20,6 +20,7 @@ import dev.shelfmark.tool.storage.reader.SegmentFault;
 import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.cli.Workers;
 import dev.shelfmark.tool.support.kafka.DatedOffset;
+import dev.shelfmark.tool.support.log.GivenUpGaps;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -212,6 +213,16 @@ final class RemoteSearch {
     /** Whether the segments that were read hold all of these offsets. */
     boolean hasRead(long start, long end) {
         return start >= end || covered.encloses(Range.closedOpen(start, end));
+    }
+
+    /** Like {@link #hasRead}, but leaves out the offsets that were given up. Any objects of theirs have been read too. */
+    boolean accountsFor(long start, long end) {
+        if (hasRead(start, end)) {
+            return true;
+        }
+        RangeSet<Long> known = GivenUpGaps.read(listing, partition.key()).offsets();
+        known.addAll(covered);
+        return known.encloses(Range.closedOpen(start, end));
     }
 
     /** Whether an upload has ended just before this offset, so that the leader's next segment began there. */

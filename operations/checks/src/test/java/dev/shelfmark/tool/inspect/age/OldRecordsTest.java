@@ -316,6 +316,22 @@ final class OldRecordsTest {
     }
 
     @Test
+    void offsetsThatWereGivenUpLeaveNoDoubtUnlessTheirObjectsRemain() throws IOException {
+        upload(NEW);
+        SegmentRecord lost = upload(SegmentState.DELETE_SEGMENT_FINISHED, OLD);
+        upload(NEW);
+        log(0, 3);
+        delete(lost, "log", "indexes", "rsm-manifest");
+        assertAnswer("unknown", "in no known segment");
+
+        orders.rows.put(AuditFixture.givenUp(0, 1, 1));
+        assertAnswer("no", "");
+
+        store("orders", orders.rows.key().topicId(), lost);
+        assertAnswer("yes", "left behind in the bucket");
+    }
+
+    @Test
     void whatCannotBeReadIsUnknown() throws IOException {
         SegmentRecord first = upload(NEW);
         SegmentRecord second = upload(NEW);

@@ -29,6 +29,14 @@ final class AbsentSegments {
         }
         if (choices.acceptGaps) {
             later.forEach(offsets -> remarks.note("given up after the first segment", offsets));
+            rows.stream()
+                    .filter(row -> !row.lost().gaps().isEmpty())
+                    .map(row -> row.partition().name().topic())
+                    .distinct()
+                    .forEach(topic -> remarks.note(
+                            "topics whose gaps count as a loss in the new cluster until you run 'shelfmark repair"
+                                    + " --retire TOPIC' there",
+                            topic));
         } else {
             remarks.stop(
                     "No segment holds these tiered records",

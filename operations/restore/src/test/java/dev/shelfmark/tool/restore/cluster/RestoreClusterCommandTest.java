@@ -593,7 +593,9 @@ class RestoreClusterCommandTest {
     void gapIsRefusedUnlessAccepted() {
         tier(Shell.CLUSTER, "orders", 200);
 
-        followTheLastLine("--accept-gaps", "orders-0 (offsets 100 to 199)");
+        assertThat(followTheLastLine("--accept-gaps", "orders-0 (offsets 100 to 199)")
+                        .err())
+                .containsIgnoringWhitespaces("until you run 'shelfmark repair --retire TOPIC' there: orders");
     }
 
     @Test

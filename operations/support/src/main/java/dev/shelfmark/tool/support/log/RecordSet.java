@@ -33,6 +33,14 @@ public final class RecordSet {
         return segment.epochRanges().stream().anyMatch(range -> held(range).intersects(offsets(range)));
     }
 
+    /** Returns the offsets of those of a segment's records that the set lacks. */
+    RangeSet<Long> lacking(SegmentRecord segment) {
+        RangeSet<Long> lacking = TreeRangeSet.create();
+        segment.epochRanges()
+                .forEach(range -> lacking.addAll(held(range).complement().subRangeSet(offsets(range))));
+        return lacking;
+    }
+
     private RangeSet<Long> held(EpochRange range) {
         return byEpoch.computeIfAbsent(range.epoch(), unused -> TreeRangeSet.create());
     }
