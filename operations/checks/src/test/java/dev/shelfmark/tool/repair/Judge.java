@@ -43,6 +43,10 @@ final class Judge {
         givenUp.addAll(log.records(first, last + 1));
     }
 
+    boolean isGivenUp(Message message) {
+        return givenUp.contains(message);
+    }
+
     /** Requires that a check names every tiered record that cannot be read, and reports no gap that does not exist. */
     void examine(List<Printed> findings) {
         ModelReads reads = cluster.reads();

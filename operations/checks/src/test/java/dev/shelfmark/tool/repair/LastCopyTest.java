@@ -89,13 +89,30 @@ final class LastCopyTest {
         history.play(8);
         followAdviceNextDay();
         // Some histories go on, so that trouble also meets the rows that a repair has written.
-        if (seed % 3 == 0) {
+        long sequel = seed / MIXES.size() % 3;
+        if (sequel == 0) {
             history.play(2);
             followAdviceNextDay();
+        } else if (sequel == 1) {
+            returnAndLoseAgain();
         }
         PLAYED.incrementAndGet();
         REPAIRED.addAndGet(operator.hasRepaired ? 1 : 0);
         CLEANED.addAndGet(operator.hasDeleted ? 1 : 0);
+    }
+
+    /** The objects of a given-up segment turn up again. After their repair, the segment vanishes without a trace. */
+    private void returnAndLoseAgain() {
+        cluster.bucket.uploads.stream()
+                .filter(upload -> !upload.isCondemned && upload.records.stream().anyMatch(operator::hasGivenUp))
+                .findFirst()
+                .ifPresent(upload -> {
+                    cluster.returnObjects(upload);
+                    followAdviceNextDay();
+                    cluster.loseObjects(upload, ModelBucket.FILES);
+                    cluster.loseRow(upload);
+                    followAdviceNextDay();
+                });
     }
 
     /** Commands that always refuse would satisfy the judge too. A few histories on their own prove nothing. */

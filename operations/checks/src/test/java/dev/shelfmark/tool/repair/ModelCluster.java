@@ -298,6 +298,11 @@ final class ModelCluster {
         tell(upload + " loses " + files);
     }
 
+    void returnObjects(Upload upload) {
+        FILES.forEach(upload::write);
+        tell("the objects of " + upload + " are back");
+    }
+
     void truncateObject(Upload upload, String file) {
         upload.truncate(file);
         tell("the " + file + " of " + upload + " is truncated");

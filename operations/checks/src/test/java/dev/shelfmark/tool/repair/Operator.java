@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.repair;
 
+import dev.shelfmark.tool.repair.ModelLog.Message;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
 import static dev.shelfmark.tool.repair.ModelBucket.FILES;
 import static dev.shelfmark.tool.repair.ModelCatalogue.TOPIC;
@@ -59,6 +60,10 @@ final class Operator {
         }
         judge.requireNo("findings that the advice does not end", findings);
         judge.requireIntactRecordsToBeReadable();
+    }
+
+    boolean hasGivenUp(Message message) {
+        return judge.isGivenUp(message);
     }
 
     private List<Printed> check() {
