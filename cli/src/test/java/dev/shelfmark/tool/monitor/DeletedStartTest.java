@@ -24,7 +24,6 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Another broker has deleted the first segments, and the leader's log still starts at 0. */
@@ -66,11 +65,32 @@ final class DeletedStartTest extends WatchedTopic {
                 .toList();
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void twoRoundsMakeTheTopicUnreadableUntilTheLogStartMoves(Manager manager) {
+    @Test
+    void aStartThatThePluginPassesIsOnlyANote() {
         deleteTwoOfTenSegments();
-        watch(manager, "");
+
+        assertThat(kindsOf(Manager.SHELFMARK, "check")).isEmpty();
+        assertThat(once(Manager.SHELFMARK, "check").err())
+                .containsIgnoringWhitespaces("starts with expired offsets in orders-7", "before a rollback");
+        watch(Manager.SHELFMARK, "");
+        rounds(2);
+        assertThat(findings()).isEmpty();
+        assertThat(gauge("topic_readable", TOPIC)).contains(1.0);
+    }
+
+    @Test
+    void thePluginDoesNotPassASegmentThatIsBeingDeleted() {
+        partition.tier(10);
+        partition.report(partition.segments.get(0), DELETE_SEGMENT_STARTED);
+        shell.brokers.firstOffsetInASegment = 100;
+
+        assertThat(kindsOf(Manager.SHELFMARK, "check")).containsExactly("UNREADABLE_TOPIC");
+    }
+
+    @Test
+    void twoRoundsMakeTheTopicUnreadableUntilTheLogStartMoves() {
+        deleteTwoOfTenSegments();
+        watch(Manager.KAFKA, "");
         assertThat(findings()).isEmpty();
 
         rounds(1);
@@ -147,7 +167,10 @@ final class DeletedStartTest extends WatchedTopic {
 
     @Test
     void undeletedObjectsAreKept() {
-        deleteTwoOfTenSegments();
+        partition.tier(10);
+        partition.report(partition.segments.get(0), DELETE_SEGMENT_STARTED);
+        partition.delete(1);
+        shell.brokers.firstOffsetInASegment = 200;
         partition.segments.stream().skip(1).forEach(this::upload);
 
         assertUnreadableWithoutCommand(once(Manager.SHELFMARK, checkWithBucket() + JSON), "The bucket may still have");
@@ -204,7 +227,7 @@ final class DeletedStartTest extends WatchedTopic {
     void aSecondCopyOfADeletedSegmentIsKept() {
         partition.report(segment(150, 249), SegmentState.COPY_SEGMENT_STARTED, SegmentState.COPY_SEGMENT_FINISHED);
         deleteTwoOfTenSegments();
-        watch(Manager.SHELFMARK, "");
+        watch(Manager.KAFKA, "");
         rounds(1);
 
         assertThat(log()).contains("offsets 0 to 149");
@@ -272,7 +295,7 @@ final class DeletedStartTest extends WatchedTopic {
     @Test
     void shortRoundsGiveTheLeaderAMinuteForEachLogStart() {
         deleteTwoOfTenSegments();
-        watch(Manager.SHELFMARK, " --interval 5s");
+        watch(Manager.KAFKA, " --interval 5s");
         seconds(50);
         assertThat(findings()).isEmpty();
 
@@ -288,7 +311,7 @@ final class DeletedStartTest extends WatchedTopic {
     void theMonitorReportsALeaderWhoseCopyTaskNeverRuns() {
         deleteTwoOfTenSegments();
         latestTiered(-1);
-        watch(Manager.SHELFMARK, "");
+        watch(Manager.KAFKA, "");
         rounds(1);
 
         assertThat(findings()).containsExactly(FINDING);
@@ -306,7 +329,7 @@ final class DeletedStartTest extends WatchedTopic {
             }
         };
 
-        assertThat(kindsOf(Manager.SHELFMARK, "check")).isEmpty();
+        assertThat(kindsOf(Manager.KAFKA, "check")).isEmpty();
         assertThat(requests).hasValue(movesAtRequest);
     }
 }

@@ -83,11 +83,15 @@ public final class FindingsTable implements AutoCloseable {
                     + " cannot get that far yet needs auto.offset.reset=none, because by default it would skip to the"
                     + " end of the log (docs/guides/repair.md#move-consumers-past-a-gap)";
 
+    private static final String TOO_RECENT = "Some of these objects are more recent than --age, so 'shelfmark clean'"
+            + " does not delete them yet. Run it once they are older, or with a lower --age and the --topic that you mean.";
+
     private static final int MAX_COMMANDS = 20;
 
     private final Table<Row> rows;
     private final boolean text;
     private final boolean rowPerSegment;
+    private final boolean trustsBucket;
     private final ProgressDisplay messages;
     private final Advice advice;
     private final Map<FindingCause, Long> counts = new EnumMap<>(FindingCause.class);
@@ -103,6 +107,7 @@ public final class FindingsTable implements AutoCloseable {
                 .sortedBy(Comparator.comparing((Row row) -> row.first.kind()).thenComparing(row -> row.first.cause()));
         this.text = options.output.isTable();
         this.rowPerSegment = options.each;
+        this.trustsBucket = options.trustBucket;
         this.messages = messages;
         this.advice = advice;
     }
@@ -131,6 +136,10 @@ public final class FindingsTable implements AutoCloseable {
         }
         if (hasCommand(same.get(0))) {
             commands.put(same.get(0).kind(), repairCommand(same.get(0)));
+            if (same.get(0).cause().remedy() == FindingCause.Remedy.CLEAN_IF_NAMED
+                    && same.get(0).action() == null) {
+                nextSteps.put(same.get(0).kind(), TOO_RECENT);
+            }
         }
         messages.end();
         Long start = known(same, Finding::startOffset).min(Long::compare).orElse(null);
@@ -179,8 +188,10 @@ public final class FindingsTable implements AutoCloseable {
         return hasCommand(finding) ? repairCommand(finding) : "";
     }
 
-    private static String repairCommand(Finding finding) {
-        return finding.cause().command().replace(" TOPIC", " " + safeTopic(finding));
+    /** A bucket that this command had to be told to trust would stop the next command too. */
+    private String repairCommand(Finding finding) {
+        return finding.cause().command().replace(" TOPIC", " " + safeTopic(finding))
+                + (trustsBucket ? " --trust-bucket" : "");
     }
 
     /**

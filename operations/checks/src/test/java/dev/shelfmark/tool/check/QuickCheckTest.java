@@ -205,7 +205,7 @@ final class QuickCheckTest {
                 .build());
         tier(50, 99);
 
-        bothFind(FindingCause.DELETED_LOG_START);
+        assertThat(check("--quick").exits(0).err()).containsIgnoringWhitespaces("starts with expired offsets");
     }
 
     @Test

@@ -328,7 +328,7 @@ final class ModelCluster {
 
     Result runWithoutBrokers(String command) {
         return shell.runConfigured(
-                command + " --output json --each --requests 1 --trust-bucket",
+                command.replace(" --trust-bucket", "") + " --output json --each --requests 1 --trust-bucket",
                 "--bucket=" + bucket.directory,
                 "--aiven-custom-metadata=" + (bucket.hasCustomMetadata ? "REMOTE_SIZE,OBJECT_KEY" : "none"));
     }

@@ -115,7 +115,7 @@ final class StaleLogStartTest extends TieredCluster {
 
         repair(" --yes").exits(0);
         assertThat(state()).isEqualTo(ClusterState.READY);
-        assertThat(kinds()).containsExactly("UNREADABLE_TOPIC");
+        assertThat(check("").exits(0).err()).containsIgnoringWhitespaces("starts with expired offsets in orders-7");
 
         List<SegmentRecord> before = rows();
         withoutPausing(() -> repair(" --yes")).exits(0);

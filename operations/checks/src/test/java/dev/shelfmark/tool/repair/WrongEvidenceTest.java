@@ -4,6 +4,7 @@ import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.TextualId;
 import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.tool.AuditFixture;
@@ -53,6 +54,42 @@ final class WrongEvidenceTest extends TieredCluster {
                 .contains("still serves");
 
         assertThat(payments.summary().liveSegments()).isOne();
+    }
+
+    @Test
+    void theAdviceOfACheckThatTrustsTheBucketTrustsItToo() {
+        whole(segment(0, 99));
+        SegmentRecord lost = row(segment(100, 199));
+        localStart(200);
+
+        String advice = check(" --trust-bucket --columns command")
+                .exits(1)
+                .out()
+                .lines()
+                .filter(line -> line.startsWith("shelfmark repair"))
+                .findFirst()
+                .orElseThrow();
+
+        repair(advice.substring("shelfmark repair".length()) + " --yes").exits(0);
+        assertThat(state(lost)).isEqualTo(SegmentState.DELETE_SEGMENT_FINISHED);
+    }
+
+    @Test
+    void checkAndCleanSayThatTheRestOfAGivenUpSegmentIsTooRecent() {
+        whole(segment(0, 99));
+        SegmentRecord lost = row(upload(at(Shell.NOW.minusSeconds(60), segment(100, 199)), "indexes", "rsm-manifest"));
+        whole(at(Shell.NOW, segment(200, 299)));
+        localStart(300);
+        repair(" --yes --retire orders").exits(0);
+
+        for (Shell.Result result : List.of(check(""), clean(" --include DAMAGED_SEGMENT"))) {
+            assertThat(result.err()).containsIgnoringWhitespaces("does not delete them yet", "a lower --age");
+        }
+
+        String advised = " --include DAMAGED_SEGMENT --topic orders --age 0s";
+        clean(advised).exits(0);
+        clean(advised + " --yes").exits(0);
+        assertThat(object(orders, lost, "indexes")).doesNotExist();
     }
 
     @Test

@@ -43,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class WrongLogStartBrokerTest {
 
     private static final int RECORDS = 600;
+    private static final String PASSED = "move or restart those leaders before a rollback";
     private static final String UNREADABLE = "1 x UNREADABLE_TOPIC";
 
     @ParameterizedTest
@@ -84,7 +85,10 @@ final class WrongLogStartBrokerTest {
                 owner.apply("clean --plan " + cluster.directory().resolve("plan"))
                         .exits(0);
                 assertThat(owner.apply("rollback --yes").exits(1).output()).contains("--accept-missing-offsets");
-                followAdvice(() -> owner.apply("check --probe"), topic, ledger);
+                assertThat(owner.apply("check --probe").exits(0).output()).containsIgnoringWhitespaces(PASSED);
+                long expiredStart = topic.offsets(0).start();
+                cluster.restart(cluster.broker(1));
+                topic.await(0, "started later", now -> now.start() > expiredStart && now.latestTiered() >= 0);
                 owner.apply("rollback --yes --deadline 2m").exits(0);
             }
         }
@@ -104,16 +108,14 @@ final class WrongLogStartBrokerTest {
         String check = "check --output json --config " + config + " --bootstrap-server " + cluster.bootstrapServers();
 
         for (String options : List.of("", " --bucket " + cluster.remoteTier().toAbsolutePath(), " --probe")) {
+            boolean probes = probesByDefault || options.equals(" --probe");
             String output = ShelfmarkCommand.inProcess(Clock.systemUTC(), (check + options).split(" "))
-                    .exits(1)
+                    .exits(probes ? 1 : 0)
                     .output();
             System.err.println("$ " + check + options + "\n" + output);
-            boolean probes = probesByDefault || options.equals(" --probe");
             assertThat(output)
                     .containsIgnoringWhitespaces(
-                            probes
-                                    ? "has just read offset " + topic.offsets(0).start()
-                                    : "run 'shelfmark check --probe'");
+                            probes ? "has just read offset " + topic.offsets(0).start() : PASSED);
         }
     }
 

@@ -7,6 +7,7 @@ import com.google.common.collect.RangeSet;
 import com.google.common.collect.TreeRangeSet;
 import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.rules.GapRules;
@@ -32,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds leaders whose log starts at offsets that have already been deleted, for example by the previous leader. Those
  * offsets have {@linkplain ExpiredOffsets expired}, so they are no gap, and a probe skips them. However, the leader keeps
- * sending consumers there, so a consumer from the beginning gets no records at all, unless the plugin passes the gap.
+ * sending consumers there, so a consumer from the beginning gets no records at all. Where the plugin passes
+ * the gap, that is only worth a note.
  *
  * <p>A healthy partition looks the same for a moment after a crash, and if retention runs while we read. The monitor
  * therefore waits until the state has lasted, and a single run asks the leader again after a pause.
@@ -65,7 +67,7 @@ public final class LogStartCheck {
         NOT_IN_BUCKET
     }
 
-    private record Suspect(Finding finding, PartitionLog log, ProofOfLoss evidence) {
+    private record Suspect(Finding finding, PartitionLog log, ProofOfLoss evidence, boolean isPassed) {
         /** An unknown start confirms nothing either. The run reports such a partition as not examined. */
         boolean isConfirmedBy(@Nullable PartitionLog current) {
             return current != null && Objects.equals(current.start(), finding.startOffset());
@@ -74,11 +76,14 @@ public final class LogStartCheck {
 
     private final @Nullable Leaders leaders;
     private final boolean isSingleRun;
+    private final boolean hasPlugin;
     private final Map<TopicIdPartition, Suspect> suspects = new LinkedHashMap<>();
     private final List<String> justStarted = new ArrayList<>();
+    private final List<String> passed = new ArrayList<>();
 
-    public LogStartCheck(@Nullable Leaders leaders, boolean isSingleRun) {
+    public LogStartCheck(@Nullable Leaders leaders, boolean isSingleRun, boolean hasPlugin) {
         this.leaders = leaders;
+        this.hasPlugin = hasPlugin;
         this.isSingleRun = isSingleRun;
     }
 
@@ -102,9 +107,22 @@ public final class LogStartCheck {
         } else if (isSingleRun || deletedStart.hasWaited(GRACE, snapshot.now())) {
             Finding finding = finding(snapshot, log.leader(), start, firstRetained - 1);
             ProofOfLoss evidence = snapshot.mayMissObjects() ? ProofOfLoss.NONE : evidence(snapshot, finding);
-            suspects.put(snapshot.partition(), new Suspect(finding, log, evidence));
+            suspects.put(
+                    snapshot.partition(), new Suspect(finding, log, evidence, hasPlugin && isPassed(snapshot, range)));
         }
         return deletedStart;
+    }
+
+    /**
+     * Whether the plugin takes a consumer from the log start offset to the first segment. Kafka does not ask it about an
+     * offset without a leader epoch, and it leaves an offset out of range while that offset's segment is being deleted.
+     */
+    private static boolean isPassed(PartitionSnapshot snapshot, LeaderLog log) {
+        return log.firstEpoch().isPresent()
+                && snapshot.rows().in(SegmentState.DELETE_SEGMENT_STARTED).stream()
+                        .noneMatch(row -> row.holds(log.start()))
+                && snapshot.gapsLeftBy(snapshot.rows().in(COPY_SEGMENT_FINISHED)).stream()
+                        .anyMatch(gap -> gap.beginsLog() && gap.isPassed());
     }
 
     /** After a start, the copy task corrects the log start offset just before it looks up the highest tiered offset. */
@@ -114,8 +132,7 @@ public final class LogStartCheck {
 
     private static Finding finding(PartitionSnapshot snapshot, int leader, long first, long last) {
         String detail = "broker " + leader + " still starts the log with the expired offsets " + first + " to " + last
-                + ", which are in no known segment, so consumers from the beginning probably get no records, unless the plugin"
-                + " takes them past the gap";
+                + ", which are in no known segment, so consumers from the beginning probably get no records";
         return Finding.of(FindingCause.DELETED_LOG_START, snapshot.place(), detail)
                 .withOffsets(first, last, null);
     }
@@ -148,9 +165,16 @@ public final class LogStartCheck {
             Ticker.SYSTEM.sleep(PAUSE);
             dropMovedStarts();
         }
-        return suspects.values().stream()
-                .map(suspect -> conclude(suspect, reads))
-                .toList();
+        List<Finding> findings = new ArrayList<>();
+        suspects.forEach((partition, suspect) -> {
+            Finding finding = conclude(suspect, reads);
+            if (suspect.isPassed() && finding.cause() == FindingCause.DELETED_LOG_START) {
+                passed.add(partition.topicPartition().toString());
+            } else {
+                findings.add(finding);
+            }
+        });
+        return findings;
     }
 
     private Finding conclude(Suspect suspect, @Nullable ReadCheck reads) {
@@ -184,6 +208,11 @@ public final class LogStartCheck {
         return justStarted;
     }
 
+    /** Returns the partitions that {@link #finish} has not reported, because the plugin passes their expired offsets. */
+    public List<String> passed() {
+        return passed;
+    }
+
     private void dropMovedStarts() {
         if (leaders == null || suspects.isEmpty()) {
             return;
@@ -191,7 +220,7 @@ public final class LogStartCheck {
         Map<TopicIdPartition, PartitionLog> logs = Answer.onlyKnown(leaders.logs(
                 suspects.keySet().stream().map(TopicIdPartition::topic).collect(Collectors.toSet())));
         suspects.entrySet().removeIf(suspect -> !suspect.getValue().isConfirmedBy(logs.get(suspect.getKey())));
-        suspects.replaceAll(
-                (id, old) -> new Suspect(old.finding(), Objects.requireNonNull(logs.get(id)), old.evidence()));
+        suspects.replaceAll((id, old) ->
+                new Suspect(old.finding(), Objects.requireNonNull(logs.get(id)), old.evidence(), old.isPassed()));
     }
 }

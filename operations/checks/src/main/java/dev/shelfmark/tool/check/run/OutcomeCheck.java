@@ -73,7 +73,7 @@ final class OutcomeCheck {
         KnownCauses causes = new KnownCauses(topics.status(), brokers);
         this.uploads = new UploadCheck(brokers, causes, options, now, observations.isSingleRun());
         this.retention = new RetentionCheck(sources, causes, options, now);
-        this.logStarts = new LogStartCheck(leaders, observations.isSingleRun());
+        this.logStarts = new LogStartCheck(leaders, observations.isSingleRun(), sources.hasDatabase());
         this.lateEpochs = new LateEpochCheck(leaders, observations.isSingleRun());
         this.reads = brokers != null && options.probe.isOn(brokers, notes)
                 ? new ReadCheck(sources, checker::requireRunning)
@@ -189,8 +189,18 @@ final class OutcomeCheck {
             noteUnknownWait("closed segments are waiting for their upload", uploads.waitingForUnknownTime());
             noteUnknownWait("segments are due for deletion", retention.dueForUnknownTime());
             noteUnknownWait("a new leader's log starts with expired offsets", logStarts.justStarted());
+            notePassedStarts();
         }
         return findings;
+    }
+
+    private void notePassedStarts() {
+        if (!logStarts.passed().isEmpty()) {
+            notes.accept("the log still starts with expired offsets in "
+                    + Formats.some(logStarts.passed().stream().sorted().toList(), 3)
+                    + ". The plugin takes consumers past them, but Kafka's own manager would not, so move or restart"
+                    + " those leaders before a rollback");
+        }
     }
 
     private void noteUnknownWait(String what, List<String> partitions) {
