@@ -193,7 +193,8 @@ public record PartitionSnapshot(
         if ((row != null && row.finished()) || leaderOffsets() == null) {
             return true;
         }
-        RangeSet<Long> held = TreeRangeSet.create(ofLeader.offsetsIn(cut));
+        RangeSet<Long> held =
+                TreeRangeSet.create(ofLeader.offsetsIn(cut).stream().toList());
         return gapsLeftBy(rows.in(COPY_SEGMENT_FINISHED).stream()
                         .filter(this::hasIntactObjects)
                         .toList())

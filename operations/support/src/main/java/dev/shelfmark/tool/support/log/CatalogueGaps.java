@@ -44,7 +44,7 @@ import org.apache.kafka.common.TopicPartition;
 public final class CatalogueGaps {
 
     /** What the catalogue has of one partition. */
-    private record Rows(Map<Integer, Long> highestOffsets, Iterable<SegmentRecord> finished) {
+    private record Rows(Map<Integer, Long> highestOffsets, List<SegmentRecord> finished) {
         static final Rows NONE = new Rows(Map.of(), List.of());
     }
 

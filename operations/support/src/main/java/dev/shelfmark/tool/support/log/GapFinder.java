@@ -52,12 +52,17 @@ public final class GapFinder {
      *
      * @param tiered must have been fetched before the log and the segments, or an upload would look like a gap
      * @param highestOffsets those of the partition summary
-     * @param readable the segments that a lookup can return
+     * @param readable the segments that a lookup can return, by start offset
      */
     public List<Gap> inLog(
-            LeaderLog log, TieredOffsets tiered, Map<Integer, Long> highestOffsets, Iterable<SegmentRecord> readable) {
+            LeaderLog log, TieredOffsets tiered, Map<Integer, Long> highestOffsets, List<SegmentRecord> readable) {
         RangeSet<Long> held = TreeRangeSet.create();
-        readable.forEach(segment -> log.offsetsIn(segment).forEach(held::add));
+        readable.forEach(segment -> log.offsetsIn(segment).ifPresent(held::add));
+        if (log.firstEpoch().isEmpty()) {
+            // A late leader cannot tell an abandoned segment before its first epoch, so there we go by the rows too.
+            betweenRows(readable)
+                    .forEach(gap -> gap.before(log.epochsFrom()).ifPresent(part -> held.remove(part.offsets())));
+        }
         long tieredEnd = Math.min(log.end(), tieredEnd(log, tiered, highestOffsets));
         List<Gap> gaps = new ArrayList<>();
         for (Range<Long> hole :

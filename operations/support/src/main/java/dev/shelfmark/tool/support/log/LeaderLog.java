@@ -7,12 +7,11 @@ import dev.shelfmark.store.SegmentRecord.EpochRange;
 import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.Leaders;
 import dev.shelfmark.tool.support.kafka.OffsetKind;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
@@ -128,20 +127,24 @@ public record LeaderLog(TopicPartition partition, long start, long epochsFrom, N
     }
 
     /**
-     * Returns the offsets at which a segment holds the log's records, in ascending order. For example, if epoch 0 ends at
+     * Returns the offsets at which a segment holds the log's records, if there are any. For example, if epoch 0 ends at
      * 250, then its segment from 200 to 299 holds 200 to 249, and cannot stand in for the log's 250 to 299.
+     *
+     * <p>Two replicas that share a record also share all earlier ones, so these offsets are consecutive. If the epochs
+     * differ in between, compaction has emptied those offsets, and no record is missing.
      */
-    public List<Range<Long>> offsetsIn(SegmentRecord segment) {
-        List<Range<Long>> held = new ArrayList<>();
+    public Optional<Range<Long>> offsetsIn(SegmentRecord segment) {
+        Range<Long> held = null;
         for (EpochRange range : segment.epochRanges()) {
             long first = Math.max(range.start(), startOf(range.epoch()));
             long end = Math.min(range.endExclusive(), endOf(range.epoch()));
             if (first < end) {
-                held.add(Range.closedOpen(
-                        first == range.start() ? Math.max(start, firstOffsetOf(segment, range)) : first, end));
+                Range<Long> inEpoch = Range.closedOpen(
+                        first == range.start() ? Math.max(start, firstOffsetOf(segment, range)) : first, end);
+                held = held == null ? inEpoch : held.span(inEpoch);
             }
         }
-        return held;
+        return Optional.ofNullable(held);
     }
 
     /**
