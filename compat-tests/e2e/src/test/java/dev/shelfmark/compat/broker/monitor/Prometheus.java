@@ -4,10 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.shelfmark.servers.BuildConsole;
+import dev.shelfmark.compat.Programs;
 import dev.shelfmark.servers.ChildProcess;
 import dev.shelfmark.servers.Ports;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -19,12 +18,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Assumptions;
 
 /** A real Prometheus from the PATH. Minutes and hours in its alert rules are shortened to seconds. */
 final class Prometheus implements AutoCloseable {
@@ -43,13 +40,7 @@ final class Prometheus implements AutoCloseable {
 
     /** Aborts the test with a warning if Prometheus is missing. CI must have it. */
     static void abortIfMissing() {
-        boolean there = Arrays.stream(System.getenv("PATH").split(File.pathSeparator, -1))
-                .anyMatch(folder -> Files.isExecutable(Path.of(folder, "prometheus")));
-        if (!there && System.getenv("CI") == null) {
-            String loud = "NOT TESTED: alert rules and dashboard, because 'prometheus' is not on the PATH";
-            BuildConsole.warn(loud);
-            Assumptions.abort(loud);
-        }
+        Programs.abortIfMissing("prometheus", "alert rules and dashboard");
     }
 
     /**
