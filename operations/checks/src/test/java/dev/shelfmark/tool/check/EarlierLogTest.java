@@ -185,6 +185,7 @@ final class EarlierLogTest extends TieredCluster {
 
         withoutPausing(() -> repair(" --retire orders --yes").exits(0));
         assertThat(check("").exits(1).err()).contains("command: shelfmark clean --include OUTSIDE_LOG");
+        assertThat(check("").out().lines().skip(1)).singleElement().asString().contains(",3,warning,");
         clean(" --include OUTSIDE_LOG").exits(0);
         clean(" --include OUTSIDE_LOG --yes").exits(0);
 

@@ -139,11 +139,11 @@ public final class OrphanRules {
             if (beginsWithForgottenRecords(described.orElseThrow(), objects)) {
                 return lastCopyOf(described.orElseThrow(), objects);
             }
-            boolean isSuperseded = described.filter(snapshot::isSuperseded).isPresent();
+            // An earlier log has had its alert by the time that the operator gives it up.
+            boolean isSettled = snapshot.isSuperseded(described.orElseThrow())
+                    || (row != null && Actor.hasRetired(row) && snapshot.isOfEarlierLog(described.orElseThrow()));
             return possibleLastCopy(
-                    isSuperseded ? FindingCause.ABANDONED_OBJECTS : FindingCause.OUTSIDE_LOG,
-                    objects,
-                    outsideLog.get());
+                    isSettled ? FindingCause.ABANDONED_OBJECTS : FindingCause.OUTSIDE_LOG, objects, outsideLog.get());
         }
         Optional<String> unwanted = segment.flatMap(known -> whyUnwanted(known, objects, isDeleted));
         if (unwanted.isPresent()) {
