@@ -2,7 +2,6 @@ package dev.shelfmark.compat.broker.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.shelfmark.compat.broker.Broker;
 import dev.shelfmark.compat.broker.FileTrees;
 import dev.shelfmark.compat.broker.GuideShell;
@@ -17,7 +16,6 @@ import dev.shelfmark.compat.broker.catalogue.CatalogueServer;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.tool.support.console.Json;
 import java.io.IOException;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -48,43 +46,68 @@ final class LeftOutRecordsBrokerTest {
         this.directory = directory;
     }
 
+    /** Without the protection, Kafka deletes the earlier log, as it did with every plugin before 0.12.0. */
     @Test
-    void theOldRecordsOfAPartitionThatHasStartedAgainCanBeRead() throws IOException {
+    void anEarlierLogThatKafkaHasDeletedCanBeCopiedOnceItIsUndeleted() throws IOException {
         try (JdbcCatalogue catalogue = JdbcCatalogue.start();
-                JdbcCatalogue scratch = JdbcCatalogue.start();
                 TestCluster cluster = TestCluster.builder()
                         .brokers(2)
+                        .catalogue(catalogue.brokerProperties())
+                        .brokerConfig("rlmm.config.retention.protection.enable", "false")
                         // If the emptied broker is unfenced before it has reported its new directory, Kafka elects it
                         // only in its periodic round, which by default comes every five minutes.
                         .brokerConfig("unclean.leader.election.interval.ms", "1000")
-                        .catalogue(catalogue.brokerProperties())
                         .startAsNew(catalogue)) {
             TieredTopic topic =
                     cluster.create(TopicSpec.named("orders", 2).with("unclean.leader.election.enable", "true"));
+            TieredTopic target =
+                    cluster.create(new TopicSpec("copy", List.of(List.of(1)), Map.of("retention.ms", "-1")));
             writeWithinAnotherProducersTransaction(topic);
             long oldRecords = topic.awaitTiered(0).latestTiered() + 1;
-            String[] warning = {topic.remoteSegments(0).size() + " segments of orders-0", "0 to " + (oldRecords - 1)};
             Path versions = directory.resolve("versions");
             FileTrees.copy(cluster.remoteTier(), versions);
 
             returnEmpty(cluster, cluster.broker(2));
             topic.awaitLeader(0, leader -> leader.id() == 2);
-            TwoBrokers.eventually("the segments to be deleted", () -> {
-                assertThat(topic.remoteSegments(0))
-                        .as(() -> String.join("\n", cluster.broker(2).logLines("")))
-                        .isEmpty();
-                assertThat(restore(cluster).exits(1).output()).contains(warning);
-            });
+            TwoBrokers.eventually(
+                    "the segments to be deleted",
+                    () -> assertThat(topic.remoteSegments(0))
+                            .as(() -> String.join("\n", cluster.broker(2).logLines("")))
+                            .isEmpty());
             try (Ledger ledger = new Ledger(topic, 0)) {
                 ledger.write(150);
             }
             topic.awaitTiered(0);
-            assertThat(restore(cluster).exits(1).output()).contains(warning);
+            Path objects = directory.resolve("objects.txt");
+            assertThat(restore(cluster, "--objects", objects.toString())
+                            .exits(1)
+                            .output())
+                    .contains("orders-0 started again", "undelete");
+            for (String key : Files.readAllLines(objects)) {
+                Files.copy(versions.resolve(key), cluster.remoteTier().resolve(key));
+            }
 
-            Path oldObjects = undeleteAndCopy(cluster, versions);
-            List<String> records = readWithAScratchCatalogue(cluster, scratch, oldObjects);
+            assertThat(restore(cluster).exits(0).output()).contains("does not end in the remote storage");
 
-            assertThat(records).hasSize(Math.toIntExact(oldRecords));
+            assertThat(target.offsets(0).end()).isEqualTo(oldRecords - 1);
+        }
+    }
+
+    /** repair.md's way to records that have no row. */
+    @Test
+    void aScratchCatalogueReadsAllRecordsOfABucket() throws IOException {
+        try (JdbcCatalogue catalogue = JdbcCatalogue.start();
+                JdbcCatalogue scratch = JdbcCatalogue.start();
+                TestCluster cluster = TestCluster.builder()
+                        .catalogue(catalogue.brokerProperties())
+                        .startAsNew(catalogue)) {
+            TieredTopic topic = cluster.create(TopicSpec.named("orders", 1));
+            writeWithinAnotherProducersTransaction(topic);
+            long tiered = topic.awaitTiered(0).latestTiered() + 1;
+
+            List<String> records = readWithAScratchCatalogue(cluster, scratch, cluster.remoteTier());
+
+            assertThat(records).hasSize(Math.toIntExact(tiered));
             assertThat(Json.MAPPER.readTree(records.get(0)).get("value").binaryValue())
                     .asString()
                     .isEqualTo("open");
@@ -111,27 +134,6 @@ final class LeftOutRecordsBrokerTest {
         broker.format(cluster.clusterId(), List.of());
         broker.start();
         cluster.awaitUp(broker);
-    }
-
-    /** Brings back the objects that restore-topic.md's command lists, and returns a bucket that has only those. */
-    private static Path undeleteAndCopy(TestCluster cluster, Path versions) throws IOException {
-        String segments = GuideShell.block("restore-topic.md", "shelfmark segments");
-        String[] arguments = arguments(
-                segments + " --output json --config " + cluster.broker(1).propertiesFile());
-        String listing = ShelfmarkCommand.inProcess(Clock.systemUTC(), new StringWriter(), arguments)
-                .exits(0)
-                .output();
-        Path copy = versions.resolveSibling("old-objects");
-        for (JsonNode keys : Json.MAPPER.readTree(listing).findValues("objectKeys")) {
-            for (JsonNode key : keys) {
-                for (Path bucket : List.of(cluster.remoteTier(), copy)) {
-                    Path object = bucket.resolve(key.asText());
-                    Files.createDirectories(object.getParent());
-                    Files.copy(versions.resolve(key.asText()), object);
-                }
-            }
-        }
-        return copy;
     }
 
     /** Runs the block of repair.md, without its upper limit for the offsets. */
@@ -203,9 +205,10 @@ final class LeftOutRecordsBrokerTest {
         Kafka.answer(topic.cluster().admin().createAcls(List.of(acl)).all(), "granting Describe");
     }
 
-    private static ShelfmarkCommand.Result restore(TestCluster cluster) {
+    private static ShelfmarkCommand.Result restore(TestCluster cluster, String... more) {
         return run("shelfmark restore topic --topic orders --to copy --yes --bootstrap-server "
-                + cluster.bootstrapServers() + " --config " + cluster.broker(1).propertiesFile());
+                + cluster.bootstrapServers() + " --config " + cluster.broker(1).propertiesFile() + " "
+                + String.join(" ", more));
     }
 
     private static ShelfmarkCommand.Result run(String line) {
@@ -213,6 +216,6 @@ final class LeftOutRecordsBrokerTest {
     }
 
     private static String[] arguments(String line) {
-        return line.replaceFirst("shelfmark ", "").split(" +", -1);
+        return line.replaceFirst("shelfmark ", "").strip().split(" +", -1);
     }
 }

@@ -39,6 +39,7 @@ public final class LostCluster {
     }
 
     private static final String CUSTOM_METADATA = "REMOTE_SIZE,OBJECT_KEY";
+    private static final Duration LATER = Duration.ofMinutes(10);
 
     private final TestCluster cluster;
     private final List<String> commands;
@@ -143,12 +144,35 @@ public final class LostCluster {
 
     /** Runs a command that an error has advised. Only a broker's file with Aiven's settings could name the bucket. */
     ShelfmarkCommand.Result runAdvised(String command) {
-        return runLine(
-                Step.REPAIR, command.replace("BUCKET", "s3://tiered --aiven-custom-metadata " + CUSTOM_METADATA));
+        return runLine(Step.REPAIR, withBucket(command));
+    }
+
+    /** Runs a command against the new cluster, whose heartbeats would look stale to a clock that is ahead. */
+    ShelfmarkCommand.Result runNow(String command) {
+        return execute(Duration.ZERO, command, arguments(withBucket(command)));
+    }
+
+    private static String withBucket(String command) {
+        return command.replace("BUCKET", "s3://tiered --aiven-custom-metadata " + CUSTOM_METADATA);
+    }
+
+    /** Runs a command that repeats all options of an earlier one. */
+    ShelfmarkCommand.Result runPrinted(String command) {
+        String line = command.substring("shelfmark ".length());
+        return execute(LATER, line, List.of(line.split(" ", -1)));
     }
 
     private ShelfmarkCommand.Result runLine(Step step, String line, String... more) {
         String command = line.substring("shelfmark ".length());
+        List<String> arguments = arguments(command);
+        if (List.of(Step.BACKUP, Step.FINISH, Step.RETENTION).contains(step)) {
+            arguments.add("--bootstrap-server=" + cluster.bootstrapServers());
+        }
+        arguments.addAll(List.of(more));
+        return execute(step == Step.BACKUP ? Duration.ZERO : LATER, command, arguments);
+    }
+
+    private List<String> arguments(String command) {
         List<String> arguments = new ArrayList<>();
         for (String word : (backedUp
                         ? command
@@ -165,14 +189,14 @@ public final class LostCluster {
         // In the place of the page's one file, because tests vary the login and which brokers are asked.
         int endOfOptions = arguments.contains("--") ? arguments.indexOf("--") : arguments.size();
         arguments.add(endOfOptions, "--config=" + packaged.directory().resolve(ShelfmarkCommand.CONFIG));
-        if (List.of(Step.BACKUP, Step.FINISH, Step.RETENTION).contains(step)) {
-            arguments.add("--bootstrap-server=" + cluster.bootstrapServers());
-        }
-        arguments.addAll(List.of(more));
-        Clock clock = Clock.offset(Clock.systemUTC(), Duration.ofMinutes(step == Step.BACKUP ? 0 : 10));
+        return arguments;
+    }
+
+    private static ShelfmarkCommand.Result execute(Duration clockAhead, String command, List<String> arguments) {
+        Clock clock = Clock.offset(Clock.systemUTC(), clockAhead);
         ShelfmarkCommand.Result result = ShelfmarkCommand.inProcess(clock, arguments.toArray(String[]::new));
         System.out.println("$ shelfmark " + command);
-        result.output().lines().limit(30).forEach(System.out::println);
+        result.output().lines().limit(60).forEach(System.out::println);
         return result;
     }
 
