@@ -89,6 +89,8 @@ final class ModelCluster {
         if (isWorking) {
             applyRetention();
             dueForDeletion().forEach(upload -> delete(upload, FILES));
+            // Kafka repeats an unfinished deletion wherever the segment lies in the log.
+            uploadsWhoseRow(row -> row.state() == DELETE_SEGMENT_STARTED).forEach(upload -> delete(upload, FILES));
         }
     }
 
