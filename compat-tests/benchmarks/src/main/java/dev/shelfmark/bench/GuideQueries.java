@@ -20,7 +20,7 @@ final class GuideQueries {
             "Which objects",
             "select cluster_id, topic_id, segment_id, start_offset, end_offset, state" + SEGMENTS + """
                     where topic_name = 'orders' and partition = 7 and 84213 between start_offset and end_offset
-                      and (state <> 3 or broker_id < 0)""",
+                      and (state <> 3 or broker_id between -3 and -1)""",
             "Which uploads and deletions",
             "select cluster_id, topic_name, topic_id, partition, segment_id, state, event_timestamp_ms" + SEGMENTS
                     + "where state <> 1 and deleted_at is null order by event_timestamp_ms",
@@ -38,7 +38,7 @@ final class GuideQueries {
             group by 1, 2 order by 1, 2""",
             "Which broker deleted",
             "with kept as (select partition_id, min(start_offset) as still_tiered_from" + SEGMENTS
-                    + "where topic_name = 'orders' and (state <> 3 or broker_id < 0) group by 1)"
+                    + "where topic_name = 'orders' and (state <> 3 or broker_id between -3 and -1) group by 1)"
                     + " select cluster_id, topic_id, partition, segment_id, start_offset, end_offset, broker_id,"
                     + " deleted_at, still_tiered_from" + SEGMENTS + "left join kept using (partition_id)"
                     + " where topic_name = 'orders' and deleted_at is not null and finished_version > 0"

@@ -249,6 +249,18 @@ final class DumpTest {
     }
 
     @Test
+    void offsetsThatAnotherLogHasGivenUpExcuseNoGap() throws IOException {
+        orders.write(1).upload();
+        uploadDeleted();
+        orders.write(1).upload();
+        orders.rows.put(AuditFixture.givenUp(5, 2, 3));
+        leaderReports(0, 6);
+
+        dump(BROKERS).exits(1);
+        dump("--bootstrap-server none").exits(1);
+    }
+
+    @Test
     void aGivenUpGapIsOnlyANoteIfASegmentFollowsIt() throws IOException {
         orders.write(1).upload();
         uploadDeleted();
@@ -257,6 +269,7 @@ final class DumpTest {
         dump(BROKERS).exits(1);
 
         orders.write(1).upload();
+        dump("--bootstrap-server none").exits(0);
 
         assertThat(dump(BROKERS).exits(0).notes()).anyMatch(note -> note.contains("2 to 3 of orders-0 were given up"));
     }

@@ -2,6 +2,8 @@ package dev.shelfmark.tool.dump;
 
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.PartitionKey;
@@ -84,7 +86,8 @@ final class TopicDump {
                     .notServed(SegmentRecord::finished);
             if (!logs.isEmpty()) {
                 int newest = logs.size() - 1;
-                print(partition, new ReconstructedLog(logs.get(newest).rows(), 0), reader -> List.of());
+                ReconstructedLog log = new ReconstructedLog(logs.get(newest).rows(), 0);
+                print(partition, log, reader -> List.of(), gaps -> gaps.offsetsBetween(log.segments()));
                 noteEarlier(partition, logs.subList(0, newest));
             }
         }
@@ -123,7 +126,11 @@ final class TopicDump {
                     .ifPresent(unknown ->
                             differences.accept("left out " + name + ", because " + unknown.why() + WITHOUT_BROKERS));
             current.known().ifPresent(log -> {
-                print(partition, new ReconstructedLog(rows, log), reader -> ends.of(name, log.start(), reader));
+                print(
+                        partition,
+                        new ReconstructedLog(rows, log),
+                        reader -> ends.of(name, log.start(), reader),
+                        gaps -> gaps.offsetsIn(log));
                 int firstEpoch = log.firstEpoch().orElse(-1);
                 noteEarlier(
                         partition,
@@ -163,7 +170,10 @@ final class TopicDump {
     }
 
     private void print(
-            ListedPartition partition, ReconstructedLog log, Function<TieredLogReader, List<OffsetRange>> gapsAtEnds) {
+            ListedPartition partition,
+            ReconstructedLog log,
+            Function<TieredLogReader, List<OffsetRange>> gapsAtEnds,
+            Function<GivenUpGaps, RangeSet<Long>> ofThisLog) {
         String name = partition.topicName() + "-" + partition.key().partition();
         try (TieredLogReader reader =
                 new TieredLogReader(storage, partition, log.slices(), selection, context::requireRunning)) {
@@ -175,11 +185,12 @@ final class TopicDump {
                             (producer, offsets) -> differences.accept(
                                     "the records of producer " + producer + " within offsets " + offsets + " of " + name
                                             + " are left out, because their transaction does not end in the remote storage. Run the command again once its end is tiered, or add --isolation-level read_uncommitted to print them"));
-            Supplier<GivenUpGaps> givenUp = Suppliers.memoize(() -> GivenUpGaps.read(listing, partition.key()));
+            Supplier<RangeSet<Long>> givenUp =
+                    Suppliers.memoize(() -> ofThisLog.apply(GivenUpGaps.read(listing, partition.key())));
             for (OffsetRange offsets : Iterables.concat(reader.gaps(), gapsAtEnds.apply(reader))) {
                 boolean isPassed =
                         log.slices().stream().anyMatch(slice -> slice.offsets().start() >= offsets.end());
-                if (isPassed && givenUp.get().includesOffsets(offsets.start(), offsets.end())) {
+                if (isPassed && givenUp.get().encloses(Range.closedOpen(offsets.start(), offsets.end()))) {
                     notes.accept("offsets " + offsets + " of " + name + " were given up, so consumers pass them too");
                 } else {
                     differences.accept(

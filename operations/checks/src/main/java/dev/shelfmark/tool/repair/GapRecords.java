@@ -3,7 +3,6 @@ package dev.shelfmark.tool.repair;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
-import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.check.CheckSession;
 import dev.shelfmark.tool.check.run.ConsistencyChecker;
 import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
@@ -28,14 +27,13 @@ final class GapRecords {
     GapRecords(CheckSession session, ConsistencyChecker checker) {
         this.session = session;
         this.checker = checker;
-        this.executor = new RepairExecutor(session.store().store(), checker::requireReady);
+        this.executor = new RepairExecutor(session.store().store(), checker::requireRunning);
     }
 
     /** Ends the records that are out of date, and records the gaps that this run has given up. */
     void update(List<Gap> givenUp) {
         Set<PartitionKey> withRecords = checker.partitionsWithGivenUpGaps();
-        // A recovery without brokers leaves the cluster paused, and has given nothing up.
-        if (!withRecords.isEmpty() && checker.state() == ClusterState.READY) {
+        if (!withRecords.isEmpty()) {
             checker.reloadTopics();
             checker.readEach(withRecords, this::endOutdated);
         }

@@ -225,6 +225,18 @@ final class GivenUpGapsTest extends TieredCluster {
         assertThat(kinds()).contains("GAP");
     }
 
+    @Test
+    void aRecoveryWithoutBrokersEndsTheRecordOfWhatItRestores() {
+        giveUpTheLostSegment();
+        makeTheRepairPause(Paused.THE_CLUSTER);
+        upload(lost);
+
+        offline("repair --yes --unknown-topics --cluster " + Shell.CLUSTER).exits(0);
+
+        assertThat(state()).isEqualTo(ClusterState.RECOVERING);
+        assertThat(recorded()).isEmpty();
+    }
+
     /** As if the repair that restored the segment had been killed before its last step. */
     @Test
     void aRecordDoesNotSpareTheLeadersConfirmationOfARestoredSegment() {

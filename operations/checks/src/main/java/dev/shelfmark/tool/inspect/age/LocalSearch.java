@@ -6,17 +6,15 @@ import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.Brokers;
-import dev.shelfmark.tool.support.kafka.OffsetKind;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
+import dev.shelfmark.tool.support.kafka.TolerantLeaders;
 import dev.shelfmark.tool.support.kafka.TopicStatus;
 import dev.shelfmark.tool.support.kafka.Unknown;
 import dev.shelfmark.tool.support.kafka.Unknown.Cause;
+import dev.shelfmark.tool.support.log.LeaderLog;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -56,8 +54,10 @@ final class LocalSearch {
     /** Reads the local log, and makes sure that it accounts for all records together with the remote segments. */
     void read(PartitionLog log, RemoteSearch remote, Evidence evidence, Runnable step) {
         // Retention may have deleted segments since we asked for the log.
-        if (!remote.accountsFor(log.start(), log.localStart())
-                && !remote.accountsFor(currentStartOf(log), log.localStart())) {
+        if (!remote.hasRead(log.start(), log.localStart())
+                && !LeaderLog.ask(new TolerantLeaders(brokers), log.partition())
+                        .map(current -> remote.accountsFor(current, log.localStart()))
+                        .orElse(false)) {
             evidence.doubt(
                     "some offsets before " + log.localStart() + " are in no known segment; run 'shelfmark check'");
         }
@@ -73,13 +73,6 @@ final class LocalSearch {
             }
             evidence.doubt("the local log was not read: " + e.getMessage());
         }
-    }
-
-    private long currentStartOf(PartitionLog log) {
-        var starts = brokers.askLeaders(Set.of(log.partition()), OffsetKind.START);
-        return Objects.requireNonNull(starts.get(log.partition()))
-                .map(ListOffsetsResultInfo::offset)
-                .orElse(log.start());
     }
 
     /** Kafka deletes only whole segments, so delete-records can leave the log start offset in the middle of a local one. */

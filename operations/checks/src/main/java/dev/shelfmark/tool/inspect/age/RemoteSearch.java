@@ -21,6 +21,7 @@ import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.cli.Workers;
 import dev.shelfmark.tool.support.kafka.DatedOffset;
 import dev.shelfmark.tool.support.log.GivenUpGaps;
+import dev.shelfmark.tool.support.log.LeaderLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -215,14 +216,14 @@ final class RemoteSearch {
         return start >= end || covered.encloses(Range.closedOpen(start, end));
     }
 
-    /** Like {@link #hasRead}, but leaves out the offsets that were given up. Any objects of theirs have been read too. */
-    boolean accountsFor(long start, long end) {
-        if (hasRead(start, end)) {
-            return true;
-        }
-        RangeSet<Long> known = GivenUpGaps.read(listing, partition.key()).offsets();
+    /**
+     * Whether each offset of a log before {@code end} was either read or given up. Any objects that are left of the
+     * latter have been read too.
+     */
+    boolean accountsFor(LeaderLog log, long end) {
+        RangeSet<Long> known = GivenUpGaps.read(listing, partition.key()).offsetsIn(log);
         known.addAll(covered);
-        return known.encloses(Range.closedOpen(start, end));
+        return log.start() >= end || known.encloses(Range.closedOpen(log.start(), end));
     }
 
     /** Whether an upload has ended just before this offset, so that the leader's next segment began there. */

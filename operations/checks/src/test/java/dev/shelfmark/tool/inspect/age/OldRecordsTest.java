@@ -322,6 +322,7 @@ final class OldRecordsTest {
         upload(NEW);
         log(0, 3);
         delete(lost, "log", "indexes", "rsm-manifest");
+        orders.rows.put(AuditFixture.givenUp(5, 1, 1));
         assertAnswer("unknown", "in no known segment");
 
         orders.rows.put(AuditFixture.givenUp(0, 1, 1));

@@ -18,6 +18,9 @@ final class AbsentSegments {
         for (Proposal.Row row : rows) {
             row.lost().missingStart().ifPresent(offsets -> atStart.add(describe(row, offsets)));
             row.lost().missingLater().forEach(offsets -> later.add(describe(row, offsets)));
+            row.lost()
+                    .givenUp()
+                    .forEach(offsets -> remarks.note("given up in the lost cluster", describe(row, offsets)));
         }
         if (choices.acceptGaps || choices.acceptLaterStart) {
             atStart.forEach(offsets -> remarks.note("given up before the first segment", offsets));
@@ -29,20 +32,20 @@ final class AbsentSegments {
         }
         if (choices.acceptGaps) {
             later.forEach(offsets -> remarks.note("given up after the first segment", offsets));
-            rows.stream()
-                    .filter(row -> !row.lost().gaps().isEmpty())
-                    .map(row -> row.partition().name().topic())
-                    .distinct()
-                    .forEach(topic -> remarks.note(
-                            "topics whose gaps count as a loss in the new cluster until you run 'shelfmark repair"
-                                    + " --retire TOPIC' there",
-                            topic));
         } else {
             remarks.stop(
                     "No segment holds these tiered records",
                     later,
                     BRING_BACK + "If they are gone for good, add:\n--accept-gaps");
         }
+        rows.stream()
+                .filter(row -> !row.lost().gaps().isEmpty())
+                .map(row -> row.partition().name().topic())
+                .distinct()
+                .forEach(topic -> remarks.note(
+                        "topics whose gaps count as a loss in the new cluster until you run 'shelfmark repair"
+                                + " --retire TOPIC' there",
+                        topic));
     }
 
     private static String describe(Proposal.Row row, OffsetRange offsets) {

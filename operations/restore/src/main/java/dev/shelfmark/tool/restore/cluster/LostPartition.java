@@ -1,5 +1,7 @@
 package dev.shelfmark.tool.restore.cluster;
 
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.restore.files.Plan;
 import dev.shelfmark.tool.restore.files.SettingsBackup;
@@ -7,6 +9,7 @@ import dev.shelfmark.tool.storage.reader.LogChoice;
 import dev.shelfmark.tool.storage.reader.OffsetRange;
 import dev.shelfmark.tool.support.log.CountedLog;
 import dev.shelfmark.tool.support.log.ExpiredOffsets;
+import dev.shelfmark.tool.support.log.GivenUpGaps;
 import dev.shelfmark.tool.support.log.RetentionLimits;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -24,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param missingFrom the records from this offset up to the log's start were tiered, and nothing shows that Kafka has
  *     deleted them
  * @param gaps the offsets within the log that are not in any segment
+ * @param givenUp those of the gaps that the lost cluster had given up
  * @param uploadsMs when the log's segments were uploaded
  * @param candidates see {@link TieredLog}
  * @param isInBackup see {@link TieredLog}
@@ -33,6 +37,7 @@ record LostPartition(
         SettingsBackup.Log saved,
         long missingFrom,
         List<OffsetRange> gaps,
+        List<OffsetRange> givenUp,
         @Nullable SegmentRecord lastSegment,
         LongSummaryStatistics uploadsMs,
         List<LogChoice.Candidate> candidates,
@@ -45,7 +50,7 @@ record LostPartition(
      * Compares a partition's segments with the backup.
      *
      * @param saved null if the topic is not in the backup
-     * @param allRows reads the partition's rows in every state, which we need only if the log starts too late
+     * @param allRows reads the partition's rows in every state, which we need only if the log starts too late or has a gap
      */
     static LostPartition of(
             TieredLog tiered, @Nullable Saved saved, Supplier<List<SegmentRecord>> allRows, Instant now) {
@@ -67,12 +72,25 @@ record LostPartition(
                 before,
                 missingFrom,
                 tiered.lineage().gaps(),
+                givenUp(tiered, allRows),
                 tiered.lineage().last().orElse(null),
                 tiered.lineage().segments().stream()
                         .mapToLong(SegmentRecord::eventTimestampMs)
                         .summaryStatistics(),
                 tiered.candidates(),
                 tiered.isInBackup());
+    }
+
+    private static List<OffsetRange> givenUp(TieredLog tiered, Supplier<List<SegmentRecord>> allRows) {
+        List<OffsetRange> gaps = tiered.lineage().gaps();
+        if (gaps.isEmpty()) {
+            return gaps;
+        }
+        RangeSet<Long> recorded = new GivenUpGaps(allRows.get(), List.of())
+                .offsetsBetween(tiered.lineage().segments());
+        return gaps.stream()
+                .filter(gap -> recorded.encloses(Range.closedOpen(gap.start(), gap.end())))
+                .toList();
     }
 
     private static Plan.Log emptyAt(long offset, Plan.Log log) {
@@ -117,6 +135,7 @@ record LostPartition(
                 saved,
                 saved.start(),
                 List.of(),
+                List.of(),
                 null,
                 new LongSummaryStatistics(),
                 List.of(),
@@ -128,9 +147,10 @@ record LostPartition(
         return missingFrom < log.start() ? Optional.of(new OffsetRange(missingFrom, log.start())) : Optional.empty();
     }
 
-    /** Returns the tiered offsets that are missing between the segments, or after the last one. */
+    /** Returns the tiered offsets that are missing between the segments, or after the last one, unless they were given up. */
     List<OffsetRange> missingLater() {
         List<OffsetRange> missing = new ArrayList<>(gaps);
+        missing.removeAll(givenUp);
         if (log.segments() > 0 && saved.tieredEnd() > log.end()) {
             missing.add(new OffsetRange(log.end(), saved.tieredEnd()));
         }

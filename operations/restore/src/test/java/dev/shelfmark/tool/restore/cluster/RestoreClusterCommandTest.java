@@ -18,6 +18,7 @@ import dev.shelfmark.store.cluster.CatalogueCondition;
 import dev.shelfmark.store.cluster.ClusterRecord;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.Refusal;
+import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.restore.files.JsonFile;
 import dev.shelfmark.tool.restore.files.Plan;
@@ -596,6 +597,20 @@ class RestoreClusterCommandTest {
         assertThat(followTheLastLine("--accept-gaps", "orders-0 (offsets 100 to 199)")
                         .err())
                 .containsIgnoringWhitespaces("until you run 'shelfmark repair --retire TOPIC' there: orders");
+    }
+
+    @Test
+    void gapNeedsNoSecondAcceptanceIfItWasGivenUpInThisLog() {
+        tier(Shell.CLUSTER, "orders", 200);
+        AuditFixture rows = new AuditFixture(
+                shell.store(), new PartitionKey(Shell.CLUSTER, new UUID(1, "orders".hashCode()), 0), "orders");
+        rows.put(AuditFixture.givenUp(5, 100, 199));
+        followTheLastLine("--accept-gaps", "orders-0 (offsets 100 to 199)");
+
+        rows.put(AuditFixture.givenUp(0, 100, 199));
+
+        assertThat(run().exits(0).err())
+                .containsIgnoringWhitespaces("given up in the lost cluster: orders-0 (offsets 100 to 199)");
     }
 
     @Test

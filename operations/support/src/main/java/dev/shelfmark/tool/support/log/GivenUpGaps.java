@@ -91,14 +91,28 @@ public final class GivenUpGaps {
     }
 
     /** Whether the offsets from {@code start} to before {@code end} were given up, in whatever epochs. */
-    public boolean includesOffsets(long start, long end) {
-        return start >= end || offsets().encloses(Range.closedOpen(start, end));
+    private boolean includesOffsets(long start, long end) {
+        return start >= end || offsetsOf(any -> true).encloses(Range.closedOpen(start, end));
     }
 
-    /** Returns the offsets that were given up, in whatever epochs. */
-    public RangeSet<Long> offsets() {
+    /** Returns the offsets at which records of a leader's log were given up, rather than those of another log. */
+    public RangeSet<Long> offsetsIn(LeaderLog log) {
+        return offsetsOf(row -> log.membershipOf(row) == LeaderLog.Membership.WHOLE);
+    }
+
+    /** Like {@link #offsetsIn}, without a leader: a gap's epochs must lie between those of the log's segments around it. */
+    public RangeSet<Long> offsetsBetween(List<SegmentRecord> segments) {
+        return offsetsOf(row -> segments.stream()
+                .flatMap(segment -> segment.epochRanges().stream())
+                .noneMatch(range -> (range.start() < row.startOffset()
+                                && range.epoch() > row.leaderEpochs().epoch(0))
+                        || (range.start() > row.endOffset()
+                                && range.epoch() < row.leaderEpochs().lastEpoch())));
+    }
+
+    private RangeSet<Long> offsetsOf(Predicate<SegmentRecord> counts) {
         RangeSet<Long> offsets = TreeRangeSet.create();
-        rows.forEach(row -> offsets.addAll(held.lacking(row)));
+        rows.stream().filter(counts).forEach(row -> offsets.addAll(held.lacking(row)));
         return offsets;
     }
 
