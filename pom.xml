@@ -124,7 +124,7 @@
     <gson.version>2.15.0</gson.version>
     <guava.version>33.8.0-jre</guava.version>
     <jackson-annotations.version>2.21</jackson-annotations.version>
-    <jackson.version>2.21.9</jackson.version>
+    <jackson.version>2.21.10</jackson.version>
     <j2objc.version>3.1</j2objc.version>
     <jmustache.version>1.16</jmustache.version>
     <jna.version>5.19.1</jna.version>
