@@ -105,7 +105,7 @@
     <slf4j.version>1.7.36</slf4j.version>
 
     <!-- In the broker -->
-    <aws.version>2.57.8</aws.version>
+    <aws.version>2.61.10</aws.version>
     <caffeine.version>3.3.1</caffeine.version>
     <flyway.version>13.15.0</flyway.version>
     <hikaricp.version>7.1.0</hikaricp.version>
