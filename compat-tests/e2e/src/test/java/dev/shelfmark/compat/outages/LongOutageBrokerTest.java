@@ -23,6 +23,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,6 +56,32 @@ class LongOutageBrokerTest {
             }
 
             onEach(sites, Site::resumeDatabase);
+        }
+    }
+
+    /** Memory stands in at once here, so this test can afford a restart, which gives the tiered records two epochs. */
+    @Test
+    void consumersReadAndSeekWhileThePasswordIsRejected() {
+        Programs.abortIfMissing("kcat", "consumers while the password is rejected");
+        JdbcCatalogue database = JdbcCatalogue.start();
+        try (Site site = new Site(() -> database)) {
+            site.single.run(() -> {
+                site.writeSegments();
+                site.single.cluster().restart(site.single.broker());
+                site.fill();
+
+                database.server().execute(JdbcCatalogue.DATABASE, "alter role broker password 'another'");
+                database.server()
+                        .execute(
+                                JdbcCatalogue.DATABASE,
+                                "select pg_terminate_backend(pid) from pg_stat_activity where usename = 'broker'");
+                Awaitility.await("a poll that is rejected")
+                        .atMost(Duration.ofMinutes(2))
+                        .until(() -> site.single.broker().logLines("the catalogue is not ready").stream()
+                                .anyMatch(line -> line.contains("password authentication failed")));
+
+                site.readAndSeek();
+            });
         }
     }
 
