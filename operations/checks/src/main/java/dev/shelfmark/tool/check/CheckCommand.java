@@ -151,7 +151,7 @@ public final class CheckCommand extends ToolCommand {
         }
         CheckSummary summary = checker.check(found);
         if (rowsAreCurrent && data != null) {
-            DataFindings.check(data, session, checker.clusterId(), found);
+            DataFindings.check(data, session, checker, found);
         } else if (data != null) {
             found.accept(List.of(DataFindings.nothingOpened(checker.clusterId())));
         }

@@ -126,6 +126,19 @@ final class ReadDataTest {
     }
 
     @Test
+    void aSegmentBelowTheLogStartOffsetIsNoLoss() throws IOException {
+        String check = "check --read-data --only MISSING_OBJECT --bootstrap-server broker:9092";
+        Files.delete(orders.object(first, "log"));
+        orders.shell.topic(orders.rows.key().topicId(), "orders", -1);
+        orders.shell.logStart("orders", 0, first.endOffset(), 0);
+        orders.run(check).exits(1);
+
+        orders.shell.logStart("orders", 0, first.endOffset() + 1, 0);
+
+        orders.run(check).exits(0);
+    }
+
+    @Test
     void findsDamagedRecords() throws IOException {
         int batch = orders.position(second, 14);
         int last = orders.position(second, 30);
