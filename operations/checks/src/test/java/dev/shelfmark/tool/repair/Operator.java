@@ -1,6 +1,5 @@
 package dev.shelfmark.tool.repair;
 
-import dev.shelfmark.tool.repair.ModelLog.Message;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
 import static dev.shelfmark.tool.repair.ModelBucket.FILES;
 import static dev.shelfmark.tool.repair.ModelCatalogue.TOPIC;
@@ -31,6 +30,9 @@ final class Operator {
      * other kind excuses nothing. For example, OUTSIDE_LOG gives up only records that are outside the log.
      */
     private static final Set<String> NAMED_LOSSES = Set.of("POSSIBLE_LAST_COPY", "UNDELETED_SEGMENT");
+
+    /** The kinds of finding whose advice ends with {@code --retire}, once the operator has saved what can be saved. */
+    private static final Set<String> GIVEN_UP_BY_RETIRING = Set.of("GAP", "EARLIER_LOG");
 
     private static final Pattern ADVISED_OPTION =
             Pattern.compile("--(retire " + TOPIC + "|accept-data-loss " + Shell.CLUSTER + ")");
@@ -81,7 +83,7 @@ final class Operator {
         repair.ifPresent(this::repair);
         List<Printed> left = repair.isPresent() ? check() : findings;
         left.forEach(this::actByHand);
-        if (left.stream().anyMatch(finding -> finding.kind().equals("GAP"))) {
+        if (left.stream().anyMatch(finding -> GIVEN_UP_BY_RETIRING.contains(finding.kind()))) {
             repair(" --retire " + TOPIC);
         }
         if (repair.isPresent()) {
