@@ -188,10 +188,10 @@ public final class FindingsTable implements AutoCloseable {
         return hasCommand(finding) ? repairCommand(finding) : "";
     }
 
-    /** A bucket that this command had to be told to trust would stop the next command too. */
+    /** A bucket that this command had to be told to trust would stop a repair or a cleaning too. A restore lists none. */
     private String repairCommand(Finding finding) {
-        return finding.cause().command().replace(" TOPIC", " " + safeTopic(finding))
-                + (trustsBucket ? " --trust-bucket" : "");
+        String command = finding.cause().command().replace(" TOPIC", " " + safeTopic(finding));
+        return trustsBucket && finding.cause() != FindingCause.EARLIER_LOG ? command + " --trust-bucket" : command;
     }
 
     /**

@@ -87,6 +87,15 @@ final class EarlierLogTest extends TieredCluster {
     }
 
     @Test
+    void theAdvisedRestoreGetsNoOptionThatItLacks() {
+        tier(2, 0, 900);
+        startAgain(0, 0);
+
+        assertThat(check(" --trust-bucket").exits(1).err().lines().map(String::strip))
+                .contains("command: shelfmark restore topic --topic orders --to orders-restored");
+    }
+
+    @Test
     void itIsStillALossWhenTheNewLogHasGrownPastIt() {
         tier(2, 0, 900);
         tier(2, 0, 100);
