@@ -21,7 +21,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The file of {@code --file}, and the files that {@code backup-settings} writes beside it. */
@@ -146,7 +148,7 @@ final class BackupFiles {
                     + ", so this machine's clock is or was wrong. The names of the runs now have the suffix .series-"
                     + run.series() + ", which keeps them in order");
         }
-        thinOut(run, ours, earlier.saved());
+        thinOut(run, isWhole, ours, earlier.saved());
         try {
             preserve(backup, earlier, ours, hasAllGroups);
             return write(backup, run.path(), earlier.saved().equals(SettingsBackup.NONE), isWhole);
@@ -159,9 +161,12 @@ final class BackupFiles {
         return Formats.time(Instant.ofEpochMilli(run.takenAtMs()));
     }
 
-    private void thinOut(Run next, List<Run> ours, SettingsBackup saved) {
-        for (Run run :
-                Thinning.surplus(Stream.concat(Stream.of(next), ours.stream()).toList())) {
+    private void thinOut(Run next, boolean isWhole, List<Run> ours, SettingsBackup saved) {
+        List<Run> all = Stream.concat(Stream.of(next), ours.stream()).toList();
+        Set<Run> complete = all.stream()
+                .filter(run -> run.equals(next) ? isWhole : BackupRuns.isComplete(run))
+                .collect(Collectors.toSet());
+        for (Run run : Thinning.surplus(all, complete::contains)) {
             // The run in --file stays even during a long outage, because a restore may have to name it.
             if (run.isKeptCopy() || run.takenAtMs() != saved.takenAtMs()) {
                 try {

@@ -5,9 +5,10 @@ import dev.shelfmark.tool.restore.files.BackupRuns.Run;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
- * Chooses the runs to delete by their age alone, because what they contain cannot tell which of them a restore will need.
+ * Chooses the runs to delete by their age, because the cluster that they show cannot tell which of them a restore will need.
  *
  * <p>An age is the sum of the steps from each run to the next, and a step counts for at most one period. A timer that
  * has paused, or a clock that has jumped, therefore deletes no more than usual.
@@ -44,7 +45,7 @@ final class Thinning {
 
         List<Run> lastOfEachPeriod(List<Run> newestFirst) {
             List<Run> lasts = new ArrayList<>();
-            for (Run run : within(newestFirst)) {
+            for (Run run : newestFirst) {
                 if (lasts.isEmpty() || !isSamePeriod(run, lasts.get(lasts.size() - 1))) {
                     lasts.add(run);
                 }
@@ -60,11 +61,20 @@ final class Thinning {
 
     private Thinning() {}
 
-    /** Returns the runs and kept copies that are no longer needed. The first run is the one that is being saved. */
-    static List<Run> surplus(List<Run> newestFirst) {
+    /**
+     * Returns the runs and kept copies that are no longer needed. The first run is the one that is being saved.
+     *
+     * @param isComplete a period's last complete run stays too, because a later one may lack whole groups
+     */
+    static List<Run> surplus(List<Run> newestFirst, Predicate<Run> isComplete) {
         List<Run> runs = newestFirst.stream().filter(run -> !run.isKeptCopy()).toList();
         List<Run> surplus = new ArrayList<>(runs.stream().skip(LAST_RUNS).toList());
-        RULES.forEach(rule -> surplus.removeAll(rule.lastOfEachPeriod(runs)));
+        for (Rule rule : RULES) {
+            List<Run> recent = rule.within(runs);
+            surplus.removeAll(rule.lastOfEachPeriod(recent));
+            surplus.removeAll(
+                    rule.lastOfEachPeriod(recent.stream().filter(isComplete).toList()));
+        }
         newestFirst.stream().filter(run -> hasExpired(run, runs)).forEach(surplus::add);
         return surplus;
     }

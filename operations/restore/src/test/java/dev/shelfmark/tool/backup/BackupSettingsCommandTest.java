@@ -583,6 +583,28 @@ final class BackupSettingsCommandTest {
         assertThat(new BackupRuns(file).dated()).allMatch(run -> run.takenAtMs() <= shell.now.toEpochMilli());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"--wait=1s", "--save-records=scratch"})
+    void anIncompleteRunDoesNotDisplaceItsHoursLastCompleteOne(String option) {
+        saveASecondTopic();
+        broker.leaders.put("payments", List.of(1));
+        shell.logEnd("payments", 0, 0);
+        broker.leaders.remove("scratch");
+        backUp(option).exits(0);
+        Path complete = latestRun();
+        loseGroups();
+        backUp(option).exits(1);
+        Path last = latestRun();
+        broker.leaders.put(GROUPS, List.of(1, 1));
+        shell.now = shell.now.plus(Duration.ofHours(1));
+
+        for (int run = 0; run < 4; run++) {
+            backUp(option).exits(0);
+        }
+
+        assertThat(new BackupRuns(file).all()).hasSize(5).contains(complete, last);
+    }
+
     private Result seeAnotherConsoleConsumer() {
         broker.groups.clear();
         broker.groups.put("console" + shell.now.toEpochMilli(), 0L);

@@ -22,7 +22,7 @@ final class ThinningTest {
 
     private void runAt(long timeMs) {
         runs.add(0, new Run(Path.of("run"), Run.FIRST_SERIES, timeMs, null));
-        runs.removeAll(Thinning.surplus(runs));
+        runs.removeAll(Thinning.surplus(runs, run -> true));
     }
 
     @ParameterizedTest

@@ -58,6 +58,8 @@ final class TimerTest {
     /** The true time of the run in each file that was ever seen. */
     private final Map<Path, Long> trueTimes = new HashMap<>();
 
+    private final List<String> messages = new ArrayList<>();
+
     private long nowMs = Shell.NOW.toEpochMilli();
     private long clockErrorMs;
     private long end = 1_000;
@@ -83,7 +85,7 @@ final class TimerTest {
                 Map.of(),
                 Map.of(),
                 List.of());
-        BackupFiles files = new BackupFiles(file, line -> {});
+        BackupFiles files = new BackupFiles(file, messages::add);
         EarlierRuns earlier = files.read("c");
         files.change(() -> files.save(backup, earlier, true, true));
     }
@@ -116,6 +118,20 @@ final class TimerTest {
 
         assertThat(BackupRuns.read(file).takenAtMs()).isEqualTo(nowMs);
         assertThat(survivors()).contains(nowMs);
+    }
+
+    @Test
+    void aDropOnAFullDiskSpendsTheRoomOnTheRunAndAsksForACopy() throws IOException {
+        runForWeeks();
+        Path previous = new BackupRuns(file).nameOf(nowMs);
+        fillDisk();
+        end = 0;
+
+        runAfter(20 * MINUTE);
+
+        assertThat(BackupRuns.read(file).takenAtMs()).isEqualTo(nowMs);
+        assertThat(messages).singleElement().asString().contains("copy " + previous + " to another disk now");
+        assertThat(previous).exists();
     }
 
     @Test

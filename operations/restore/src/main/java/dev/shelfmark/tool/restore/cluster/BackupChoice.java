@@ -33,6 +33,7 @@ final class BackupChoice {
 
     private final BackupRuns runs;
     private final SettingsBackup named;
+    private final long nowMs;
     private final Messages messages;
 
     /** Where the named backup stands among the runs. */
@@ -42,15 +43,16 @@ final class BackupChoice {
     private final NavigableMap<Run, String> offers = new TreeMap<>(Run.OLDEST_FIRST);
 
     private Map.@Nullable Entry<Run, String> lastWithMore;
-    private @Nullable Run lastWhole;
+    private @Nullable Run lastWithAllGroups;
 
     private record Read(Run run, SettingsBackup backup) {
-        boolean isWhole() {
-            return backup.omissions().isEmpty();
+        boolean hasAllGroups() {
+            return !backup.mayLackGroups();
         }
     }
 
-    private BackupChoice(BackupRuns runs, SettingsBackup named, Messages messages) {
+    private BackupChoice(BackupRuns runs, SettingsBackup named, long nowMs, Messages messages) {
+        this.nowMs = nowMs;
         this.runs = runs;
         this.named = named;
         this.messages = messages;
@@ -60,7 +62,8 @@ final class BackupChoice {
 
     /** Fails with a command for each choice, unless {@code named}, which is the runs' own file, is the only one. */
     static void requireNoBetterThan(SettingsBackup named, BackupRuns runs, CommandSpec command, Messages messages) {
-        BackupChoice choice = new BackupChoice(runs, named, messages);
+        BackupChoice choice =
+                new BackupChoice(runs, named, ToolContext.of(command).clock().millis(), messages);
         choice.compareRuns();
         if (!choice.offers.isEmpty()) {
             throw CommandException.refused(
@@ -78,7 +81,7 @@ final class BackupChoice {
             }
             Read current = read(run);
             if (current.backup().clusterId().equals(named.clusterId())) {
-                boolean followsOutage = previous != null && !previous.isWhole();
+                boolean followsOutage = previous != null && !previous.hasAllGroups();
                 if (previous != null) {
                     offerIfDropped(previous, current);
                 }
@@ -93,7 +96,8 @@ final class BackupChoice {
     private List<Run> oldestFirst() {
         // The timer never deletes the files of earlier releases. One without a time is read for its warning.
         Stream<Run> undated = runs.undated().stream()
-                .filter(run -> run.takenAtMs() == 0 || named.takenAtMs() - run.takenAtMs() <= BackupRuns.KEPT_FOR_MS);
+                .filter(run -> run.takenAtMs() == 0
+                        || Math.min(named.takenAtMs(), nowMs) - run.takenAtMs() <= BackupRuns.KEPT_FOR_MS);
         return Stream.of(Stream.of(position), runs.dated().stream(), undated)
                 .flatMap(some -> some)
                 .sorted(Run.OLDEST_FIRST)
@@ -106,12 +110,12 @@ final class BackupChoice {
 
     private void examine(Read current, boolean followsOutage) {
         Run run = current.run();
-        if (current.isWhole()) {
+        if (current.hasAllGroups()) {
             // The runs of an outage may have lacked groups, which must neither count as a drop nor hide one.
-            if (followsOutage && lastWhole != null) {
-                offerIfDropped(read(lastWhole), current);
+            if (followsOutage && lastWithAllGroups != null) {
+                offerIfDropped(read(lastWithAllGroups), current);
             }
-            lastWhole = run;
+            lastWithAllGroups = run;
         }
         if (run.isKeptCopy()) {
             // Emptied logs grow again, and groups commit again, so the runs that showed the drop may be gone.
@@ -128,7 +132,7 @@ final class BackupChoice {
     }
 
     private void offerIfDropped(Read before, Read after) {
-        List<String> less = Shrinkage.of(after.backup(), before.backup(), after.isWhole());
+        List<String> less = Shrinkage.of(after.backup(), before.backup(), after.hasAllGroups());
         if (!less.isEmpty()) {
             offers.put(before.run(), offer(before, "After it, the cluster had " + String.join(", ", less)));
         }
@@ -143,7 +147,6 @@ final class BackupChoice {
         steps.add("If you know that nothing had been lost by then, use " + runs.file() + ", " + named.describe() + ":\n"
                 + (position.path().equals(runs.file()) ? SameCommand.with(command, TRUST) : naming(position, command)));
         offers.forEach((run, offer) -> steps.add(offer + ":\n" + naming(run, command)));
-        long nowMs = ToolContext.of(command).clock().millis();
         boolean hadWrongClock =
                 runs.dated().stream().anyMatch(run -> run.series() != position.series() || run.takenAtMs() > nowMs);
         // People paste the last line, and any of the candidates may date from after the loss.

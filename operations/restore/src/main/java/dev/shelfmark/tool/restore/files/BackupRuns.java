@@ -98,6 +98,13 @@ public record BackupRuns(Path file) {
         return JsonFile.peek(run.path(), "clusterId");
     }
 
+    /** Whether a run's last bytes show that it lacks nothing but the records of deleted topics. */
+    public static boolean isComplete(Run run) {
+        return JsonFile.peekAtEnd(run.path(), "omissions")
+                .filter(omissions -> omissions.stream().allMatch(each -> each.endsWith(SettingsBackup.TOPIC_IS_GONE)))
+                .isPresent();
+    }
+
     /** Returns the files of releases before 0.11.0. One that does not tell its time counts as the oldest. */
     public List<Run> undated() {
         return matching(OF_EARLIER_RELEASES)

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.google.common.io.ByteStreams;
@@ -21,6 +22,7 @@ import dev.shelfmark.tool.support.failure.FileErrors;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,6 +39,8 @@ public final class JsonFile {
 
     /** A plan has most of its backup, and more about each partition. */
     private static final int MAX_PLAN_BYTES = 2 * MAX_BACKUP_BYTES;
+
+    private static final int END_BYTES = 8 * 1024;
 
     private static final ObjectMapper CURRENT = mapper();
     private static final ObjectMapper PREVIOUS = mapper().registerModule(Format2.module());
@@ -140,6 +144,23 @@ public final class JsonFile {
                 json.skipChildren();
             }
             return Optional.empty();
+        } catch (IOException unreadable) {
+            // Whoever needs the file's contents reports what is wrong with it.
+            return Optional.empty();
+        }
+    }
+
+    /** Like {@link #peek}, for a short list of texts that we have written as a file's last value. */
+    static Optional<List<String>> peekAtEnd(Path file, String key) {
+        try (InputStream in = Files.newInputStream(file)) {
+            in.skipNBytes(Math.max(0, Files.size(file) - END_BYTES));
+            String end = new String(in.readNBytes(END_BYTES), StandardCharsets.UTF_8);
+            int start = end.lastIndexOf("\"" + key + "\":");
+            return start < 0
+                    ? Optional.empty()
+                    : Optional.of(CURRENT.readTree("{" + end.substring(start)).path(key))
+                            .map(list ->
+                                    list.valueStream().map(JsonNode::asText).toList());
         } catch (IOException unreadable) {
             // Whoever needs the file's contents reports what is wrong with it.
             return Optional.empty();

@@ -59,6 +59,11 @@ public record SettingsBackup(
                 reasons);
     }
 
+    /** Whether an outage or an ACL may have hidden groups. What a backup says of share groups is no such omission. */
+    public boolean mayLackGroups() {
+        return omissions.stream().anyMatch(each -> each.contains(" groups") && !each.contains(" share groups"));
+    }
+
     public Map<String, Topic> topicsById() {
         return topics.stream().collect(Collectors.toMap(Topic::id, topic -> topic, (first, second) -> first));
     }

@@ -422,6 +422,36 @@ final class BackupChoiceTest {
     }
 
     @Test
+    void anOmissionOfRecordsHidesNoDropOfGroups() throws IOException {
+        List.of("kept", "scratch").forEach(topic -> broker.leaders.put(topic, List.of(1)));
+        backUp();
+        broker.leaders.remove("scratch");
+        Map<String, Long> groups = Map.copyOf(broker.groups);
+        broker.groups.clear();
+        backUp("--save-records=scratch");
+        broker.groups.putAll(groups);
+        backUp("--save-records=scratch");
+        for (BackupRuns.Run run : new BackupRuns(file).dated()) {
+            if (run.isKeptCopy()) {
+                Files.delete(run.path());
+            }
+        }
+
+        assertThat(followTheLast(restore(file)).exits(0).err()).contains("backup of 2026-05-03 10:16:30");
+    }
+
+    @Test
+    void aBackupThatIsDatedAheadOutdatesNoFileOfAnEarlierRelease() throws Exception {
+        unpack("0.10.0/after-a-loss");
+        shell.now = shell.now.plus(Duration.ofDays(365));
+        end = 2_000;
+        backUp();
+        shell.now = Shell.NOW;
+
+        assertThat(commands(restore(file))).anyMatch(command -> command.contains("20260502T103530.000Z"));
+    }
+
+    @Test
     void aLinkLeadsToTheRunsBesideItsTarget(@TempDir Path elsewhere) throws IOException {
         backUp();
         broker.groups.clear();
