@@ -18,9 +18,17 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 
 /** Reads a small topic as a consumer with {@code isolation.level=read_committed} does. */
-public record CommittedRecords(KafkaClients kafka, String topic) {
+public final class CommittedRecords {
     private static final Duration POLL = Duration.ofMillis(200);
     private static final Duration SILENCE = Duration.ofSeconds(30);
+
+    private final KafkaClients kafka;
+    private final String topic;
+
+    public CommittedRecords(KafkaClients kafka, String topic) {
+        this.kafka = kafka;
+        this.topic = topic;
+    }
 
     /**
      * Waits until no open transaction hides records before the given ends. Returns the last stable offset of each

@@ -9,21 +9,33 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/**
- * What the earlier runs of {@code backup-settings} know about the cluster. A missing backup is {@link SettingsBackup#NONE}.
- *
- * @param saved the contents of {@code --file}
- * @param latest the previous run, which is the same as {@code saved} unless it was incomplete
- * @param all reads all runs, one at a time
- */
-record EarlierRuns(
-        SettingsBackup saved,
-        SettingsBackup latest,
-        Supplier<Stream<SettingsBackup>> all,
-        List<Map<String, Topic>> newestFirst) {
+/** What the earlier runs of {@code backup-settings} know about the cluster. A missing backup is {@link SettingsBackup#NONE}. */
+final class EarlierRuns {
+    private final SettingsBackup saved;
+    private final SettingsBackup latest;
+    private final Supplier<Stream<SettingsBackup>> all;
+    private final List<Map<String, Topic>> newestFirst;
 
     EarlierRuns(SettingsBackup saved, SettingsBackup latest, Supplier<Stream<SettingsBackup>> all) {
-        this(saved, latest, all, List.of(latest.topicsById(), saved.topicsById()));
+        this.saved = saved;
+        this.latest = latest;
+        this.all = all;
+        newestFirst = List.of(latest.topicsById(), saved.topicsById());
+    }
+
+    /** Returns the contents of {@code --file}. */
+    SettingsBackup saved() {
+        return saved;
+    }
+
+    /** Returns the previous run, which is the same as {@link #saved} unless it was incomplete. */
+    SettingsBackup latest() {
+        return latest;
+    }
+
+    /** Reads all runs, one at a time. */
+    Stream<SettingsBackup> all() {
+        return all.get();
     }
 
     /** Returns the backups that a new one succeeds, the older one first. */

@@ -31,7 +31,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
 
 /** Reads the topics for a backup, with their settings, their offsets and the records of {@code --save-records}. */
-record TopicBackup(KafkaClients kafka, Brokers cluster, EarlierRuns earlier, Shortfalls shortfalls, Messages messages) {
+final class TopicBackup {
     /**
      * The settings that decide which records a topic accepts, which time they get, and when they are deleted. We save
      * them even if a topic inherits them, because the new cluster may have different defaults.
@@ -50,6 +50,20 @@ record TopicBackup(KafkaClients kafka, Brokers cluster, EarlierRuns earlier, Sho
 
     /** The records of all topics together. In Base64, they leave a twelfth of the file for everything else. */
     private static final long MAX_RECORD_BYTES = 176 * 1024 * 1024;
+
+    private final KafkaClients kafka;
+    private final Brokers cluster;
+    private final EarlierRuns earlier;
+    private final Shortfalls shortfalls;
+    private final Messages messages;
+
+    TopicBackup(KafkaClients kafka, Brokers cluster, EarlierRuns earlier, Shortfalls shortfalls, Messages messages) {
+        this.kafka = kafka;
+        this.cluster = cluster;
+        this.earlier = earlier;
+        this.shortfalls = shortfalls;
+        this.messages = messages;
+    }
 
     /**
      * Returns the topics by name.
@@ -136,7 +150,6 @@ record TopicBackup(KafkaClients kafka, Brokers cluster, EarlierRuns earlier, Sho
         String lack = "the backup lacks the records of " + name + ", because the brokers ";
         String gone = lack + SettingsBackup.TOPIC_IS_GONE;
         if (earlier.all()
-                        .get()
                         .anyMatch(run ->
                                 run.omissions().contains(gone) || namesIn(run).anyMatch(name::equals))
                 || namesIn(earlier.saved()).anyMatch(name::equals)) {
