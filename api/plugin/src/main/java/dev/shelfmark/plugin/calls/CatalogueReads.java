@@ -3,6 +3,7 @@ package dev.shelfmark.plugin.calls;
 import dev.shelfmark.catalogue.CatalogueException;
 import dev.shelfmark.catalogue.SegmentCatalogue;
 import dev.shelfmark.catalogue.Trail;
+import dev.shelfmark.catalogue.index.PartitionIndex;
 import dev.shelfmark.errors.LogThrottle;
 import dev.shelfmark.kafka.KafkaExceptions;
 import dev.shelfmark.kafka.KafkaMapping;
@@ -82,9 +83,9 @@ public final class CatalogueReads {
                 Read.LOOKUP,
                 partition,
                 key -> findSegment(partition, key, epoch, offset).map(toKafka(partition)),
-                () -> outageGate
-                        .admitLookup(partition, epoch, offset)
-                        .map(index -> index.lookup(epoch, offset, toKafka(partition))));
+                fromMemory(
+                        () -> outageGate.admitLookup(partition, epoch, offset),
+                        index -> index.lookup(epoch, offset, toKafka(partition))));
     }
 
     private Optional<SegmentRecord> findSegment(TopicIdPartition partition, PartitionKey key, int epoch, long offset) {
@@ -112,9 +113,9 @@ public final class CatalogueReads {
                 Read.NEXT_WITH_TXN_INDEX,
                 partition,
                 key -> catalogue.nextWithTxnIndex(key, epoch, offset, toKafka(partition)),
-                () -> outageGate
-                        .admitSearch(partition, epoch, offset)
-                        .map(index -> index.nextWithTxnIndex(epoch, offset, toKafka(partition))));
+                fromMemory(
+                        () -> outageGate.admitSearch(partition, epoch, offset),
+                        index -> index.nextWithTxnIndex(epoch, offset, toKafka(partition))));
     }
 
     Optional<Long> highestOffset(TopicIdPartition partition, int epoch) throws RemoteStorageException {
@@ -153,7 +154,8 @@ public final class CatalogueReads {
                 Read.LIST_EPOCH,
                 partition,
                 key -> catalogue.list(key, epoch, toKafka(partition)),
-                () -> outageGate.admitList(partition, epoch).map(index -> index.list(epoch, toKafka(partition))));
+                fromMemory(
+                        () -> outageGate.admitList(partition, epoch), index -> index.list(epoch, toKafka(partition))));
     }
 
     long sizeInBytes(TopicIdPartition partition, int epoch) throws RemoteStorageException {
@@ -190,6 +192,12 @@ public final class CatalogueReads {
         } finally {
             metrics.call(read.label).record(ticker.nanoTime() - began);
         }
+    }
+
+    /** The answer may itself be empty, which is quite different from having no index that may answer. */
+    private static <T> Supplier<Optional<T>> fromMemory(
+            Supplier<Optional<PartitionIndex>> admitted, Function<PartitionIndex, T> query) {
+        return () -> admitted.get().map(query);
     }
 
     private <T> Optional<T> standIn(Supplier<Optional<T>> fromMemory) {

@@ -10,7 +10,6 @@ import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.admin.CatalogueListing;
 import dev.shelfmark.store.admin.ListedPartition;
-import dev.shelfmark.tool.storage.reader.LogChoice;
 import dev.shelfmark.tool.storage.reader.OffsetRange;
 import dev.shelfmark.tool.storage.reader.ReconstructedLog;
 import dev.shelfmark.tool.storage.reader.RecordSelection;
@@ -25,6 +24,7 @@ import dev.shelfmark.tool.support.kafka.Answer;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.TolerantLeaders;
 import dev.shelfmark.tool.support.kafka.TopicStatus;
+import dev.shelfmark.tool.support.log.EarlierLog;
 import dev.shelfmark.tool.support.log.GivenUpGaps;
 import dev.shelfmark.tool.support.log.LeaderLog;
 import java.time.Instant;
@@ -146,7 +146,7 @@ final class TopicDump {
         for (SuccessiveLogs.Log log : logs) {
             notes.accept(partition.topicName() + "-" + partition.key().partition() + " has started again, and the"
                     + " offsets " + log.offsets() + " of an earlier log are not printed. 'shelfmark restore topic'"
-                    + " copies them into a new topic (" + LogChoice.GUIDE + ")");
+                    + " copies them into a new topic (" + EarlierLog.GUIDE + ")");
         }
     }
 

@@ -136,14 +136,7 @@ public final class OrphanRules {
 
         Optional<String> outsideLog = described.flatMap(snapshot::whyOutsideLog);
         if (outsideLog.isPresent()) {
-            if (beginsWithForgottenRecords(described.orElseThrow(), objects)) {
-                return lastCopyOf(described.orElseThrow(), objects);
-            }
-            // An earlier log has had its alert by the time that the operator gives it up.
-            boolean isSettled = snapshot.isSuperseded(described.orElseThrow())
-                    || (row != null && Actor.hasRetired(row) && snapshot.isOfEarlierLog(described.orElseThrow()));
-            return possibleLastCopy(
-                    isSettled ? FindingCause.ABANDONED_OBJECTS : FindingCause.OUTSIDE_LOG, objects, outsideLog.get());
+            return classifyOutsideLog(described.orElseThrow(), objects, row, outsideLog.get());
         }
         Optional<String> unwanted = segment.flatMap(known -> whyUnwanted(known, objects, isDeleted));
         if (unwanted.isPresent()) {
@@ -162,6 +155,17 @@ public final class OrphanRules {
             return Optional.empty();
         }
         return lastCopyOf(segment.get(), objects);
+    }
+
+    private Optional<Finding> classifyOutsideLog(
+            SegmentRecord segment, SegmentObjects objects, @Nullable SegmentRecord row, String why) {
+        if (beginsWithForgottenRecords(segment, objects)) {
+            return lastCopyOf(segment, objects);
+        }
+        // An earlier log has had its alert by the time that the operator gives it up.
+        boolean isSettled = snapshot.isSuperseded(segment)
+                || (row != null && Actor.hasRetired(row) && snapshot.isOfEarlierLog(segment));
+        return possibleLastCopy(isSettled ? FindingCause.ABANDONED_OBJECTS : FindingCause.OUTSIDE_LOG, objects, why);
     }
 
     private boolean beginsWithForgottenRecords(SegmentRecord segment, SegmentObjects objects) {

@@ -5,9 +5,9 @@ import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.restore.files.JsonFile;
 import dev.shelfmark.tool.restore.files.Plan;
 import dev.shelfmark.tool.restore.files.SettingsBackup;
-import dev.shelfmark.tool.storage.reader.LogChoice;
 import dev.shelfmark.tool.support.cli.CommandKeys;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.log.EarlierLog;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -125,7 +125,7 @@ final class Planner {
         }
         if (!source.candidates().isEmpty()) {
             remarks.note(
-                    "partitions that started again, and whose other logs are left out (" + LogChoice.GUIDE + ")",
+                    "partitions that started again, and whose other logs are left out (" + EarlierLog.GUIDE + ")",
                     partition.name().toString());
         }
         SegmentRecord last = source.lastSegment();

@@ -4,6 +4,7 @@ import dev.shelfmark.tool.restore.files.Plan;
 import dev.shelfmark.tool.storage.reader.LogChoice;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.failure.CommandException;
+import dev.shelfmark.tool.support.log.EarlierLog;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
@@ -47,7 +48,7 @@ record Proposal(
         List<String> steps = new ArrayList<>(choice.steps("restore", command));
         // People paste the last line, but only the operator knows which records are wanted.
         steps.add("Choose one of these commands. Each also restores the partitions that have had only one log ("
-                + LogChoice.GUIDE + ").");
+                + EarlierLog.GUIDE + ").");
         throw CommandException.refused("nothing was changed, because there are several logs to choose from: "
                         + Formats.some(startedAgain.stream()
                                 .map(row -> row.partition().name())

@@ -10,6 +10,7 @@ import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.LogRange;
+import dev.shelfmark.tool.support.log.EarlierLog;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -126,7 +127,7 @@ final class Sources {
         }
         // People paste the last line, but only the operator knows which records are wanted.
         steps.add("Choose one of these commands. To copy several logs, give each its own topic in --to ("
-                + LogChoice.GUIDE + ").");
+                + EarlierLog.GUIDE + ").");
         throw CommandException.refused("nothing was copied, because there are several logs to choose from: "
                         + Formats.some(startedAgain) + " started again, as a partition does when its disks are lost")
                 .withSteps(steps);
@@ -158,7 +159,7 @@ final class Sources {
         }
         if (!startedAgain.isEmpty()) {
             messages.note(Formats.some(startedAgain) + " started again, and the plan has the log from before "
-                    + Formats.time(time) + " (" + LogChoice.GUIDE + ")");
+                    + Formats.time(time) + " (" + EarlierLog.GUIDE + ")");
         }
         List<Candidate> shortened =
                 chosen.stream().filter(withDeletedStart::contains).toList();

@@ -16,7 +16,6 @@ import picocli.CommandLine.Model.CommandSpec;
  */
 public final class LogChoice {
     public static final String OPTION = "--uploaded-before";
-    public static final String GUIDE = "docs/guides/lost-disks.md";
 
     /** A log that can be chosen, without its rows. */
     public record Candidate(String partition, OffsetRange offsets, Period period) {
