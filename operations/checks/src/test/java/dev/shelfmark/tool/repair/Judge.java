@@ -58,8 +58,7 @@ final class Judge {
         requireNo(
                 "lost records that check does not report",
                 log.records(log.start, log.firstUntiered).stream()
-                        // Retention is about to delete the missing records at the start of the log anyway.
-                        .dropWhile(message -> !reads.isInReadableSegment(message) && log.hasExpired(message))
+                        .dropWhile(message -> !reads.isInReadableSegment(message) && mayPassForExpired(message))
                         .filter(message -> !reads.isInReadableSegment(message) && !givenUp.contains(message))
                         .filter(message -> alarms.stream().noneMatch(alarm -> alarm.names(message.offset())))
                         .toList());
@@ -67,6 +66,17 @@ final class Judge {
                 .filter(finding -> GAPS.contains(finding.kind()))
                 .forEach(gap ->
                         requireNo("offsets that check wrongly reports as a gap", notMissing(gap.first(), gap.last())));
+    }
+
+    /**
+     * Retention is about to delete a missing record at the start of the log anyway if it has expired. The other exception
+     * is in docs/reference/limits.md: a deletion that finishes after tiering is on again leaves the same row as retention.
+     */
+    private boolean mayPassForExpired(Message message) {
+        return log.hasExpired(message)
+                || cluster.bucket.uploads.stream()
+                        .anyMatch(
+                                upload -> upload.hasOutlivedTiering && message.offset() <= upload.segment.endOffset());
     }
 
     /** Returns those of some offsets that are readable, or that neither this leader nor the next expects to be tiered. */

@@ -68,6 +68,9 @@ final class ModelBucket {
         /** Whether a row has ever said that a broker began to delete the segment. */
         boolean isCondemned;
 
+        /** Whether its deletion began because tiering was turned off, and stopped halfway. */
+        boolean hasOutlivedTiering;
+
         private final Map<String, byte[]> contents;
         private final String keyWithoutSuffix;
 

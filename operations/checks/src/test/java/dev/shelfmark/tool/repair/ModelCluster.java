@@ -236,6 +236,7 @@ final class ModelCluster {
         StateChangeReason reason = isTiered ? null : StateChangeReason.TOPIC_DELETION;
         report(upload, DELETE_SEGMENT_STARTED, reason);
         upload.isCondemned = true;
+        upload.hasOutlivedTiering |= !isTiered && !files.containsAll(FILES);
         files.forEach(upload::delete);
         if (files.containsAll(FILES)) {
             report(upload, DELETE_SEGMENT_FINISHED, reason);
