@@ -293,7 +293,7 @@ public final class Accidents {
                     (watched, topic) -> watched.restartWith("metrics.jmx.exclude", "")),
             new Accident(
                     "abandoned-epoch",
-                    Reach.ALL,
+                    Reach.NOT_QUICK,
                     "ShelfmarkCheckFoundLoss GAP",
                     "has it in another epoch",
                     Accidents::abandonEpoch,
