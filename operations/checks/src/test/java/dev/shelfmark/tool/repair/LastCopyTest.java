@@ -11,6 +11,7 @@ import static dev.shelfmark.tool.repair.RandomHistory.Trouble.UNCLEAN_ELECTIONS;
 import static dev.shelfmark.tool.repair.RandomHistory.Trouble.WRONG_ROWS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.tool.repair.ModelBucket.Upload;
 import dev.shelfmark.tool.repair.ModelLog.Message;
 import dev.shelfmark.tool.repair.RandomHistory.Trouble;
@@ -221,6 +222,21 @@ final class LastCopyTest {
         cluster.falsifyEndOffset(first, isCut ? 14 : 19);
 
         assertSurvivesTheAdvice(second);
+    }
+
+    @Test
+    void aDeletedRowWhoseObjectsExistDoesNotCondemnTheEarlierSegments() {
+        Upload first = produceAndUpload(0, 9);
+        Upload second = produceAndUpload(10, 19);
+        cluster.applyLocalRetention();
+        cluster.loseRow(first);
+        cluster.falsifyState(second, SegmentState.DELETE_SEGMENT_FINISHED);
+        cluster.moveLogStartToFirstRow();
+        cluster.letADayPass();
+
+        operator.clean("");
+
+        assertThat(first.isIntact()).as(cluster::story).isTrue();
     }
 
     private Upload produceAndUpload(int first, int last) {

@@ -106,10 +106,10 @@ public final class OrphanRules {
      * Whether somebody has restored the objects of a deleted segment. We can tell because a broker reports a deletion
      * only once the objects are gone. Restored objects keep their old date, so {@code --age} does not protect them.
      */
-    private static boolean wasUndeleted(SegmentObjects objects, @Nullable SegmentRecord row) {
+    private static boolean wasUndeleted(@Nullable SegmentObjects objects, @Nullable SegmentRecord row) {
         boolean deletedByBroker =
                 row != null && row.state() == SegmentState.DELETE_SEGMENT_FINISHED && !Actor.isRepair(row.brokerId());
-        return deletedByBroker && wasEverFinished(row) && objects.complete();
+        return deletedByBroker && wasEverFinished(row) && objects != null && objects.complete();
     }
 
     /**
@@ -216,13 +216,15 @@ public final class OrphanRules {
     /**
      * Maps times to the offset after the last segment that a broker has deleted from the start of the log, then or later.
      * Kafka deletes a log from its beginning, so all earlier records were meant to go too. The deletion of a failed upload
-     * says nothing about its records, because they are uploaded again.
+     * says nothing about its records, because they are uploaded again. Nor does a deletion whose objects all exist, because
+     * either its row is wrong, or somebody wants the records back.
      */
     private NavigableMap<Long, Long> recordedDeletions() {
         NavigableMap<Long, Long> deletions = new TreeMap<>();
         snapshot.rows().all().stream()
                 .filter(row -> row.state().inDeletion() && row.brokerId() != Actor.REPAIR && wasEverFinished(row))
                 .filter(snapshot::isBelowLogStart)
+                .filter(row -> !wasUndeleted(snapshot.objectsOf(row), row))
                 .forEach(row -> deletions.merge(row.eventTimestampMs(), row.endOffset() + 1, Math::max));
         long highest = 0;
         for (Map.Entry<Long, Long> deletion : deletions.descendingMap().entrySet()) {
