@@ -37,14 +37,16 @@ import org.junit.jupiter.params.provider.ValueSource;
  * to a {@link ModelCluster}, an {@link Operator} runs the real commands, and the {@link Judge} watches. A failure prints
  * the whole history.
  */
-@Tag("integration")
 final class LastCopyTest {
 
-    /** Try a few thousand after changing a rule. */
+    /** The short tests play each mix of trouble twice. */
+    private static final int SHORT_HISTORIES = 24;
+
+    /** How many more histories the integration tests play. Try a few thousand after changing a rule. */
     private static final int HISTORIES = Integer.getInteger("judge.histories", 120);
 
     /** Lets a run begin with the seed of a history that has failed. */
-    private static final int FIRST_SEED = Integer.getInteger("judge.first", 0);
+    private static final int FIRST_SEED = Integer.getInteger("judge.first", SHORT_HISTORIES);
 
     /** With only a few kinds of trouble in a history, it is more likely that they hit the same segment. */
     private static final List<List<Trouble>> MIXES = List.of(
@@ -77,13 +79,28 @@ final class LastCopyTest {
         return LongStream.rangeClosed(1, HISTORIES / 10);
     }
 
-    static Stream<Arguments> histories() {
-        return IntStream.range(FIRST_SEED, FIRST_SEED + HISTORIES)
+    static Stream<Arguments> firstHistories() {
+        return histories(0, SHORT_HISTORIES);
+    }
+
+    static Stream<Arguments> moreHistories() {
+        return histories(FIRST_SEED, HISTORIES);
+    }
+
+    private static Stream<Arguments> histories(int firstSeed, int count) {
+        return IntStream.range(firstSeed, firstSeed + count)
                 .mapToObj(seed -> Arguments.of(seed, MIXES.get(seed % MIXES.size())));
     }
 
     @ParameterizedTest
-    @MethodSource("histories")
+    @MethodSource("moreHistories")
+    @Tag("integration")
+    void theAdviceIsRightAndEndsInManyHistories(long seed, List<Trouble> troubles) {
+        theAdviceIsRightAndEnds(seed, troubles);
+    }
+
+    @ParameterizedTest
+    @MethodSource("firstHistories")
     void theAdviceIsRightAndEnds(long seed, List<Trouble> troubles) {
         RandomHistory history = new RandomHistory(cluster, seed, troubles);
 
