@@ -289,8 +289,11 @@ record OfflineRepair(
         }
         List<Gap> gaps = gaps(brokers, leaderless);
         if (!gaps.isEmpty()) {
-            throw staysPaused(
-                    "the catalogue has no segment for " + Gap.describe(gaps) + "; run this again for all topics");
+            String wayOn = session.filter().isPartial()
+                    ? "; run this again for all topics"
+                    : ". If running this again does not help, accept the loss with --accept-data-loss "
+                            + checker.clusterId();
+            throw staysPaused("the catalogue has no segment for " + Gap.describe(gaps) + wayOn);
         }
     }
 

@@ -12,6 +12,7 @@ import static dev.shelfmark.tool.repair.RandomHistory.Trouble.WRONG_ROWS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.store.SegmentState;
+import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.repair.ModelBucket.Upload;
 import dev.shelfmark.tool.repair.ModelLog.Message;
 import dev.shelfmark.tool.repair.RandomHistory.Trouble;
@@ -254,6 +255,39 @@ final class LastCopyTest {
         operator.clean("");
 
         assertThat(first.isIntact()).as(cluster::story).isTrue();
+    }
+
+    @Test
+    void aDeletionAfterAFinishedSegmentDoesNotMakeAGapAtTheStartLookExpired() {
+        Upload first = produceAndUpload(0, 9);
+        produceAndUpload(10, 19);
+        Upload third = produceAndUpload(20, 29);
+        cluster.applyLocalRetention();
+        cluster.loseObjects(first, ModelBucket.FILES);
+        cluster.loseRow(first);
+        cluster.delete(third, ModelBucket.FILES);
+
+        followAdviceNextDay();
+
+        assertThat(first.records).allMatch(operator::hasGivenUp);
+    }
+
+    /** The findings call the first two segments expired, but the last verification of a recovery sees a gap. */
+    @Test
+    void aRecoveryNamesTheWayPastAGapBehindAnExpiredRow() {
+        cluster.log.retentionBytes = 20 * ModelLog.RECORD_BYTES;
+        Upload first = produceAndUpload(0, 9);
+        Upload second = produceAndUpload(10, 19);
+        produceAndUpload(20, 49);
+        cluster.applyLocalRetention();
+        cluster.loseObjects(first, ModelBucket.FILES);
+        cluster.loseObjects(second, ModelBucket.FILES);
+        cluster.loseRow(second);
+        cluster.restore(cluster.catalogue.backup(), ClusterState.RECOVERING);
+
+        followAdviceNextDay();
+
+        assertThat(cluster.catalogue.state()).isEqualTo(ClusterState.READY);
     }
 
     private Upload produceAndUpload(int first, int last) {

@@ -108,14 +108,16 @@ public record ExpiredOffsets(
                 .mapToLong(SegmentRecord::finishedVersion)
                 .min()
                 .orElse(Long.MAX_VALUE);
+        long firstFinished = firstOffsetOf(finished);
         long next = log.start();
         for (SegmentRecord row : uploaded) {
-            if (isDeletedByBroker(row) && row.version() > oldestVersion) {
+            // Retention deletes a log from its start, so a deletion after a finished segment has another cause.
+            if (isDeletedByBroker(row) && row.version() > oldestVersion && row.startOffset() < firstFinished) {
                 next = Math.max(next, row.endOffset() + 1);
             }
         }
         // Stop at the first finished row, because the leader treats it as the log start and sends consumers there.
-        return Math.max(log.start(), Math.min(next, firstOffsetOf(finished)));
+        return Math.max(log.start(), Math.min(next, firstFinished));
     }
 
     /**
