@@ -58,7 +58,7 @@ final class PlainRepairTest extends TieredCluster {
         Shell.Result result = repairWith(contents, "").exits(0);
 
         assertResumedWithEveryRow();
-        assertThat(result.values("command")).isSubsetOf("", "shelfmark repair");
+        assertThat(result.values("command")).isSubsetOf("", "shelfmark repair", "shelfmark repair --trust-bucket");
     }
 
     @ParameterizedTest
