@@ -124,7 +124,8 @@ final class ProbesTest extends WatchedTopic {
     void theEndOfAFindingGivesOnlyItsOwnTopicTwoMoreProbes() {
         partition.delete(0);
         shell.brokers.probeResults = unused -> Result.NOT_FOUND;
-        watch(Manager.SHELFMARK, "");
+        // The plugin would take consumers past the deleted segment, so there would be no finding.
+        watch(Manager.KAFKA, "");
         rounds(6);
         assertThat(findings()).containsExactly("UNREADABLE_TOPIC orders");
         probes.clear();

@@ -406,7 +406,8 @@ final class RecoveryTest extends TieredCluster {
         upload(segment(100, 199));
         shell.logStart(TOPIC, 7, 0, 3);
 
-        assertThat(repair(" --yes" + LOSE).exits(1).err()).contains("2 x OUTSIDE_LOG");
+        assertThat(repair(" --yes").exits(1).err()).contains("1 x EARLIER_LOG", "1 x OUTSIDE_LOG");
+        assertThat(state()).isEqualTo(ClusterState.RECOVERING);
         repair(" --yes --retire orders" + LOSE).exits(0);
         assertThat(rows()).map(SegmentRecord::state).containsExactly(DELETE_SEGMENT_FINISHED);
         assertThat(clean("").exits(0).err()).contains("would delete 0");

@@ -154,9 +154,9 @@ class MigrateCommandTest extends MigratingCluster {
                 .exits(0);
         brokers.time = Shell.NOW;
 
-        // The random history has gaps.
+        // The random history has gaps, and epochs that the leaders lack.
         shell.runConfigured(
-                        "repair --bootstrap-server broker:9092 --no-bucket-check --yes",
+                        "repair --bootstrap-server broker:9092 --no-bucket-check --retire * --trust-bucket --yes",
                         "--accept-data-loss",
                         Shell.CLUSTER)
                 .exits(0);

@@ -83,7 +83,7 @@ final class WithoutStoreTest extends MigratingCluster {
                 .contains("GAP", "unfinished upload", "unfinished deletion")
                 .isEqualTo(findings);
         // Only the plugin takes consumers past a gap.
-        String effectOfGap = "(?<=not in any readable segment\\.).*(?= The same applies)";
+        String effectOfGap = "(?<=not in any readable segment\\.).*(?=\",GAP,)";
         assertThat(shell.runConfigured(explain + BROKERS).exits(0).out().replaceAll(effectOfGap, ""))
                 .contains("REMOTE_SIZE", "GAP")
                 .isEqualTo(explanation

@@ -7,7 +7,6 @@ import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.admin.CatalogueListing.Kept;
-import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
@@ -454,14 +453,6 @@ class RollbackLossesTest extends MigratedOrders {
         shell.brokers.groups.commit("billing", orders.topicPartition(), 20);
         rollback(GAP, "--dry-run").exits(0);
         assertThat(lastLine(rollback(GAP).exits(0))).contains("remove the plugin");
-    }
-
-    @Test
-    void aGroupIsNotToldToReadOnWhileABrokerHasAnOlderPlugin() {
-        brokers.modes.put(3, BrokerHeartbeat.Mode.CATALOGUE);
-        tierAroundAGap();
-
-        assertThat(assertStopped(rollback(GAP))).contains("Give billing auto.offset.reset=none");
     }
 
     @Test

@@ -95,7 +95,7 @@ public enum Advice {
             case ORPHAN ->
                 "You pay for the objects until you delete them with your storage's own tools. Run"
                         + " 'shelfmark check --each' with --bucket to list the first object of each segment. After a"
-                        + " rollback, 'shelfmark clean' can delete those whose rows a command has retired.";
+                        + " rollback, first follow docs/guides/rollback.md#delete-the-objects-that-are-left.";
             case UNDELETED_SEGMENT -> "Delete the objects with your storage's own tools if nobody needs the records.";
             case OBJECT_OF_UNKNOWN_TOPIC -> kind.advice() + " Then use your storage's own tools.";
             default -> kind.advice();
