@@ -73,16 +73,22 @@ final class Judge {
      * is in docs/reference/limits.md: a deletion that finishes after tiering is on again leaves the same row as retention.
      */
     private boolean mayPassForExpired(Message message) {
-        return log.hasExpired(message)
+        return cluster.wouldExpire(message)
                 || cluster.bucket.uploads.stream()
                         .anyMatch(
                                 upload -> upload.hasOutlivedTiering && message.offset() <= upload.segment.endOffset());
     }
 
-    /** Returns those of some offsets that are readable, or that neither this leader nor the next expects to be tiered. */
+    /**
+     * Returns those of some offsets that are readable, or that no leader expects to be tiered. As docs/reference/limits.md
+     * says, that includes the leader after a repair, which has given every intact segment its row.
+     */
     private List<Integer> notMissing(int first, int last) {
         ModelReads reads = cluster.reads();
-        int untiered = Math.max(log.firstUntiered, cluster.firstUntieredOfNextLeader());
+        int untiered = cluster.bucket.uploads.stream()
+                .filter(upload -> upload.isIntact() && log.contains(upload.records.get(0)))
+                .mapToInt(upload -> upload.records.get(0).offset())
+                .reduce(Math.max(log.firstUntiered, cluster.firstUntieredOfNextLeader()), Math::max);
         return IntStream.rangeClosed(first, last)
                 .filter(offset -> offset < log.start || offset >= untiered || reads.isInReadableSegment(log.at(offset)))
                 .boxed()
@@ -97,7 +103,8 @@ final class Judge {
      */
     void watch(Runnable action, List<Upload> sacrificed) {
         Set<Message> readable = readableRecords();
-        Set<Message> kept = new LinkedHashSet<>(log.retained());
+        Set<Message> kept = new LinkedHashSet<>(log.wanted());
+        kept.removeIf(message -> message.offset() < log.start && cluster.wouldExpire(message));
         kept.retainAll(recordsWithACopy(upload -> true));
         sacrificed.forEach(upload -> upload.records.forEach(kept::remove));
 

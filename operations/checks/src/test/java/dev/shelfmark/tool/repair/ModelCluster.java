@@ -221,6 +221,27 @@ final class ModelCluster {
         }
     }
 
+    /**
+     * Whether retention would delete a record. Kafka adds up the sizes of segments, so records that two of them share count
+     * twice. The plugin hides a segment from that sum only if it is a second copy as a whole.
+     */
+    boolean wouldExpire(Message message) {
+        List<Upload> later = uploadsWhoseRow(
+                row -> row.finished() && row.startOffset() > message.offset() && row.endOffset() < log.localStart);
+        long remoteRecords = later.stream()
+                .filter(upload -> upload.records.stream().allMatch(log::contains))
+                .map(upload -> upload.records)
+                .distinct()
+                .filter(records -> later.stream()
+                        .noneMatch(
+                                other -> other.records.size() > records.size() && other.records.containsAll(records)))
+                .mapToLong(List::size)
+                .sum();
+        long bytes = (remoteRecords + log.end() - log.localStart) * ModelLog.RECORD_BYTES;
+        return log.hasExpired(message)
+                || (message.offset() < log.localStart && log.retentionBytes >= 0 && bytes >= log.retentionBytes);
+    }
+
     void deleteRecordsBefore(int offset) {
         log.giveUpBefore(offset);
         tell("the records before offset " + offset + " are given up");

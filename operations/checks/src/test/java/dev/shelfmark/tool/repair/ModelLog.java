@@ -110,10 +110,8 @@ final class ModelLog {
         return (retentionMs >= 0 && ageMs > retentionMs) || (retentionBytes >= 0 && laterBytes >= retentionBytes);
     }
 
-    /** The records from the log start offset on, and those that this offset has passed although retention keeps them. */
-    List<Message> retained() {
-        return records(firstWanted, end()).stream()
-                .filter(message -> message.offset() >= start || !hasExpired(message))
-                .toList();
+    /** The records that nobody has deleted on purpose, although the log start offset may have passed them. */
+    List<Message> wanted() {
+        return records(firstWanted, end());
     }
 }
