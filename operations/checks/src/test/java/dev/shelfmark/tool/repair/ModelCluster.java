@@ -40,6 +40,7 @@ import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -226,8 +227,13 @@ final class ModelCluster {
      * twice. The plugin hides a segment from that sum only if it is a second copy as a whole.
      */
     boolean wouldExpire(Message message) {
-        List<Upload> later = uploadsWhoseRow(
-                row -> row.finished() && row.startOffset() > message.offset() && row.endOffset() < log.localStart);
+        // An intact segment that has lost its row counts too, because a repair brings it back.
+        List<Upload> later = Stream.concat(
+                        uploadsWhoseRow(SegmentRecord::finished).stream(),
+                        bucket.uploads.stream().filter(upload -> upload.isIntact() && !upload.isCondemned))
+                .filter(upload ->
+                        upload.segment.startOffset() > message.offset() && upload.segment.endOffset() < log.localStart)
+                .toList();
         long remoteRecords = later.stream()
                 .filter(upload -> upload.records.stream().allMatch(log::contains))
                 .map(upload -> upload.records)
@@ -297,7 +303,7 @@ final class ModelCluster {
     void falsifyState(Upload upload, SegmentState state) {
         catalogue.edit(rows -> rows.computeIfPresent(
                 upload.id(), (id, row) -> row.toBuilder().state(state).build()));
-        upload.isCondemned |= state.inDeletion();
+        upload.isCondemned |= state.inDeletion() && catalogue.row(upload.id()).isPresent();
         tell("the row of " + upload + " wrongly says " + state);
     }
 
