@@ -116,7 +116,14 @@ final class ForeignBucketTest extends TieredCluster {
                 .contains(attacks.size() + " x DAMAGED_SEGMENT", "is ready", "[2J")
                 .doesNotContain("\u001b", "\0");
 
-        assertThat(rows()).map(SegmentRecord::startOffset).containsExactly(0L, start);
+        assertThat(rows())
+                .filteredOn(SegmentRecord::finished)
+                .map(SegmentRecord::startOffset)
+                .containsExactly(0L, start);
+        assertThat(rows())
+                .filteredOn(SegmentRecord::isGivenUpGap)
+                .map(SegmentRecord::endOffset)
+                .containsExactly(start - 1);
     }
 
     @Test
