@@ -26,10 +26,20 @@ import org.apache.kafka.common.TopicIdPartition;
  * that broker's id still reads a tiered record, it must be another process. No other answer proves anything, so none stops
  * a repair, but the brokers must answer.
  */
-record CopyProbe(CheckSession session, ConsistencyChecker checker, Brokers brokers) {
+final class CopyProbe {
 
     /** Any leader can reveal a copy. We try several partitions, because a read can also fail for other reasons. */
     private static final int MAX_PROBES = 5;
+
+    private final CheckSession session;
+    private final ConsistencyChecker checker;
+    private final Brokers brokers;
+
+    CopyProbe(CheckSession session, ConsistencyChecker checker, Brokers brokers) {
+        this.session = session;
+        this.checker = checker;
+        this.brokers = brokers;
+    }
 
     /**
      * Returns the reason to suspect that the brokers use another catalogue, with advice; empty if there is none.

@@ -12,10 +12,17 @@ import java.util.stream.LongStream;
 /**
  * Asks a leader whether offsets are really lost. The command may have been given a lagging copy of the bucket, whereas
  * the leader reads the bucket that counts.
- *
- * @param trustsBucket whether the operator's word replaces an answer that proves nothing
  */
-record LeaderConfirmation(Brokers brokers, boolean trustsBucket) {
+final class LeaderConfirmation {
+
+    private final Brokers brokers;
+    private final boolean trustsBucket;
+
+    /** @param trustsBucket whether the operator's word replaces an answer that proves nothing */
+    LeaderConfirmation(Brokers brokers, boolean trustsBucket) {
+        this.brokers = brokers;
+        this.trustsBucket = trustsBucket;
+    }
 
     /**
      * Returns whether a range counts as lost, or false if the leader serves it. Both ends are tried, because the range

@@ -27,10 +27,20 @@ import org.apache.kafka.common.acl.AclOperation;
  * <p>The marker stops every broker that uses Kafka's own manager, so we first make sure that nobody needs the topic: its
  * metadata must have been imported, and every running broker must confirm that it uses the catalogue.
  */
-record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait brokerWait) {
+final class MarkerRepair {
 
     /** Heartbeats are up to two minutes apart, so we multiply {@code --wait} (by default 30 seconds) by this. */
     private static final int HEARTBEAT_WAITS = 5;
+
+    private final CheckSession session;
+    private final ConsistencyChecker checker;
+    private final BrokerWait brokerWait;
+
+    MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait brokerWait) {
+        this.session = session;
+        this.checker = checker;
+        this.brokerWait = brokerWait;
+    }
 
     /** Says what {@link #apply} would do. Returns false if the marker could not be examined. */
     boolean preview() {
@@ -126,8 +136,7 @@ record MarkerRepair(CheckSession session, ConsistencyChecker checker, BrokerWait
     private void requireAllBrokersOnCatalogue(ClusterRecord cluster, Brokers brokers) {
         Set<BrokerHeartbeat> earlier = Set.copyOf(administration().heartbeats(checker.clusterId()));
         session.print("waiting for the next heartbeat of each broker, which can take a minute or two");
-        BrokerWait forHeartbeats =
-                new BrokerWait(brokerWait.limit().multipliedBy(HEARTBEAT_WAITS), brokerWait.checkCancelled());
+        BrokerWait forHeartbeats = brokerWait.times(HEARTBEAT_WAITS);
         if (!forHeartbeats.until(
                 () -> unconfirmedBrokers(cluster, brokers, earlier).isEmpty())) {
             throw CommandException.refused("the cutover marker is still missing, because the brokers "

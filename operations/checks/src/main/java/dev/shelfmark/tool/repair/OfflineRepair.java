@@ -35,20 +35,38 @@ import org.apache.kafka.common.TopicIdPartition;
  * Recovers a catalogue that has lost rows. The repair pauses tiered storage in the whole cluster, rebuilds the rows,
  * verifies that they cover the brokers' logs, and resumes tiered storage. A partition without a leader cannot be
  * verified, so it stays locked until a later {@link PartitionRepair} unlocks it.
- *
- * @param brokerWait waits for the brokers to see that tiered storage is paused
- * @param reason the finding that makes a recovery necessary
- * @param modeBefore whether brokers were using the catalogue at the time of that finding
  */
-record OfflineRepair(
-        CheckSession session,
-        ConsistencyChecker checker,
-        RepairPolicy policy,
-        LostOffsets lostOffsets,
-        BrokerWait brokerWait,
-        Finding reason,
-        CatalogueMode modeBefore)
-        implements Repair {
+final class OfflineRepair implements Repair {
+
+    private final CheckSession session;
+    private final ConsistencyChecker checker;
+    private final RepairPolicy policy;
+    private final LostOffsets lostOffsets;
+    private final BrokerWait brokerWait;
+    private final Finding reason;
+    private final CatalogueMode modeBefore;
+
+    /**
+     * @param brokerWait waits for the brokers to see that tiered storage is paused
+     * @param reason the finding that makes a recovery necessary
+     * @param modeBefore whether brokers were using the catalogue at the time of that finding
+     */
+    OfflineRepair(
+            CheckSession session,
+            ConsistencyChecker checker,
+            RepairPolicy policy,
+            LostOffsets lostOffsets,
+            BrokerWait brokerWait,
+            Finding reason,
+            CatalogueMode modeBefore) {
+        this.session = session;
+        this.checker = checker;
+        this.policy = policy;
+        this.lostOffsets = lostOffsets;
+        this.brokerWait = brokerWait;
+        this.reason = reason;
+        this.modeBefore = modeBefore;
+    }
 
     @Override
     public List<CheckScope> scopes() {

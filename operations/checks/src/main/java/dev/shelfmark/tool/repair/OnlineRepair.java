@@ -8,8 +8,19 @@ import dev.shelfmark.tool.support.failure.ExitCode;
 import java.util.List;
 
 /** Repairs a catalogue that has lost nothing, while brokers keep using it. */
-record OnlineRepair(CheckSession session, ConsistencyChecker checker, RepairPolicy policy, LostOffsets lostOffsets)
-        implements Repair {
+final class OnlineRepair implements Repair {
+
+    private final CheckSession session;
+    private final ConsistencyChecker checker;
+    private final RepairPolicy policy;
+    private final LostOffsets lostOffsets;
+
+    OnlineRepair(CheckSession session, ConsistencyChecker checker, RepairPolicy policy, LostOffsets lostOffsets) {
+        this.session = session;
+        this.checker = checker;
+        this.policy = policy;
+        this.lostOffsets = lostOffsets;
+    }
 
     @Override
     public List<CheckScope> scopes() {

@@ -26,10 +26,20 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Locks and unlocks partitions in a catalogue's {@link RepairLock}, and waits for brokers to acknowledge a change. */
-record PartitionLocker(StoreAdministration administration, Brokers brokers, BrokerWait brokerWait) {
+final class PartitionLocker {
 
     private static final int ATTEMPTS = 10;
     private static final Backoff PAUSES = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(1));
+
+    private final StoreAdministration administration;
+    private final Brokers brokers;
+    private final BrokerWait brokerWait;
+
+    PartitionLocker(StoreAdministration administration, Brokers brokers, BrokerWait brokerWait) {
+        this.administration = administration;
+        this.brokers = brokers;
+        this.brokerWait = brokerWait;
+    }
 
     /**
      * Returns the entry that locks a partition. The entry requires a new generation of the partition's version, so

@@ -254,7 +254,7 @@ final class PartitionRepair implements Repair {
                     .warning("some brokers have not acknowledged the repair lock: " + silent
                             + ". If they write to a locked partition, the partition will stay quarantined");
         }
-        Optional<String> copy = new CopyProbe(session, checker, locker.brokers())
+        Optional<String> copy = new CopyProbe(session, checker, Objects.requireNonNull(session.brokers()))
                 .evidence(keysOf(partitions), locker.brokersThatAcknowledged(revision));
         if (copy.isPresent()) {
             locker.remove(newlyLocked);

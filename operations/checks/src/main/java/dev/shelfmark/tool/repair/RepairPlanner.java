@@ -26,17 +26,34 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * Chooses the kind of {@link Repair} that a catalogue needs, or fails if it cannot be repaired. The planner itself
  * changes nothing.
- *
- * @param brokerWait waits for the brokers to acknowledge a repair lock, or that tiered storage is paused
- * @param unknownTopics whether {@code --unknown-topics} was given
  */
-record RepairPlanner(
-        CheckSession session,
-        ConsistencyChecker checker,
-        RepairPolicy policy,
-        LostOffsets lostOffsets,
-        BrokerWait brokerWait,
-        boolean unknownTopics) {
+final class RepairPlanner {
+
+    private final CheckSession session;
+    private final ConsistencyChecker checker;
+    private final RepairPolicy policy;
+    private final LostOffsets lostOffsets;
+    private final BrokerWait brokerWait;
+    private final boolean unknownTopics;
+
+    /**
+     * @param brokerWait waits for the brokers to acknowledge a repair lock, or that tiered storage is paused
+     * @param unknownTopics whether {@code --unknown-topics} was given
+     */
+    RepairPlanner(
+            CheckSession session,
+            ConsistencyChecker checker,
+            RepairPolicy policy,
+            LostOffsets lostOffsets,
+            BrokerWait brokerWait,
+            boolean unknownTopics) {
+        this.session = session;
+        this.checker = checker;
+        this.policy = policy;
+        this.lostOffsets = lostOffsets;
+        this.brokerWait = brokerWait;
+        this.unknownTopics = unknownTopics;
+    }
 
     Repair choose() {
         List<Finding> ofCluster = checker.clusterFindings();

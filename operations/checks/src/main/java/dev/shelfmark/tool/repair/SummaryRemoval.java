@@ -35,7 +35,15 @@ import org.jspecify.annotations.Nullable;
  * <p>With the brokers of a clone, we may still remove the summary of an idle partition that exists in the original. No
  * record is lost, because that partition had no rows, and its leader replays or quarantines it as after a failover.
  */
-record SummaryRemoval(CheckSession session, ConsistencyChecker checker) {
+final class SummaryRemoval {
+
+    private final CheckSession session;
+    private final ConsistencyChecker checker;
+
+    SummaryRemoval(CheckSession session, ConsistencyChecker checker) {
+        this.session = session;
+        this.checker = checker;
+    }
     /**
      * How old a partition's generation must be. This is longer than a broker's journal keeps a deletion, with a margin
      * for clock skew.

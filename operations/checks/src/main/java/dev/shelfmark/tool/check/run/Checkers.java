@@ -13,17 +13,28 @@ import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.TolerantLeaders;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Builds the {@link ConsistencyChecker} for every command.
- *
- * @param brokers null if none are configured. They are only asked about their own cluster
- */
-public record Checkers(
-        PartitionFilter filter,
-        @Nullable Brokers brokers,
-        CheckOptions options,
-        ToolContext context,
-        ProgressDisplay progress) {
+/** Builds the {@link ConsistencyChecker} for every command. */
+public final class Checkers {
+
+    private final PartitionFilter filter;
+    private final @Nullable Brokers brokers;
+    private final CheckOptions options;
+    private final ToolContext context;
+    private final ProgressDisplay progress;
+
+    /** @param brokers null if none are configured. They are only asked about their own cluster */
+    public Checkers(
+            PartitionFilter filter,
+            @Nullable Brokers brokers,
+            CheckOptions options,
+            ToolContext context,
+            ProgressDisplay progress) {
+        this.filter = filter;
+        this.brokers = brokers;
+        this.options = options;
+        this.context = context;
+        this.progress = progress;
+    }
 
     /** Returns a checker for a command's store, which it reads through a listing that the caller may have throttled. */
     public ConsistencyChecker of(String clusterId, StoreHandle store, CatalogueListing listing) {

@@ -30,7 +30,17 @@ import org.jspecify.annotations.Nullable;
  * losses. A wrong bucket has no segments of the cluster at all, and an old copy lacks the newest ones. A real loss
  * looks different, because a lifecycle rule or a manual deletion leaves the later uploads in place.
  */
-public record WrongBucketCheck(ConsistencyChecker checker, BucketIndex bucket, CatalogueMode mode) {
+public final class WrongBucketCheck {
+
+    private final ConsistencyChecker checker;
+    private final BucketIndex bucket;
+    private final CatalogueMode mode;
+
+    public WrongBucketCheck(ConsistencyChecker checker, BucketIndex bucket, CatalogueMode mode) {
+        this.checker = checker;
+        this.bucket = bucket;
+        this.mode = mode;
+    }
 
     /**
      * What a command that only reads should make of the bucket.
