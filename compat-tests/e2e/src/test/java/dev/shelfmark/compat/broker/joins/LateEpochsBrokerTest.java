@@ -104,7 +104,8 @@ final class LateEpochsBrokerTest {
         // A new replica takes its epochs from the segment before the leader's disk, which the late replica has
         // uploaded.
         assertThat(log.replicas().cure().exits(1).output()).contains("has caught up, but is late again");
-        assertReadable(log, 0, 1000);
+        assertHasRecords(log, 0, 1000);
+        assertThat(check(log, 1).findValuesAsText("kind")).containsExactly("UNFINISHED_CURE");
 
         log.topic().configure("local.retention.ms", "1000");
         log.topic().await(0, "tiered although it is idle", now -> now.localStart() == 1000);
@@ -197,9 +198,13 @@ final class LateEpochsBrokerTest {
     }
 
     private void assertReadable(Log log, long start, int records) throws IOException {
+        assertHasRecords(log, start, records);
+        assertThat(check(log, 0)).isEmpty();
+    }
+
+    private static void assertHasRecords(Log log, long start, int records) {
         assertThat(awaitTieredStart(log)).as("the log start offset").isEqualTo(start);
         assertThat(log.ledger().verify(start, "read_uncommitted").records()).isEqualTo(records);
-        assertThat(check(log, 0)).isEmpty();
     }
 
     private static long awaitTieredStart(Log log) {
