@@ -157,8 +157,13 @@ class RollingUpgradeTest {
         JdbcCatalogue catalogue = closeLater(JdbcCatalogue.start());
         catalogue.createDatabase("previous");
         PreviousRelease.upgradeSchema(catalogue.ownerSettings("previous"), scratch);
-        // Only the views differ.
+        // Only the views differ, and the changelog says how to remove what they leave behind.
         goBack(catalogue);
+        catalogue
+                .server()
+                .execute(
+                        JdbcCatalogue.DATABASE,
+                        "drop view shelfmark.quarantined_partition; drop function shelfmark.refuse_quarantined");
 
         assertThat(dump(catalogue, JdbcCatalogue.DATABASE, "--schema-only"))
                 .contains("CREATE TABLE shelfmark.segment (", "GRANT SELECT ON TABLE shelfmark.cluster TO broker;")
