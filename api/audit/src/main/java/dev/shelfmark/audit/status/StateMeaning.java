@@ -26,8 +26,8 @@ public final class StateMeaning {
                 "a rollback is under way: uploads and remote deletions pause; brokers read the catalogue";
             case BRIDGED -> "rolled back: brokers use Kafka's topic";
             case RECOVERING ->
-                "tiered storage is paused for a recovery or a move. Producers and local reads are"
-                        + " unaffected, but reads of tiered data fail and are retried";
+                "tiered storage is paused for a recovery or a move. Producers and fetches of local records"
+                        + " continue, but reads of tiered records and seeks by time fail";
         };
     }
 

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 public enum FindingType {
     CLUSTER_PAUSED(
             "Tiered storage is paused in the whole cluster, because the cluster is recovering,"
-                    + " is not registered, or its brokers have refused the catalogue. Producers and local"
-                    + " reads are unaffected.",
+                    + " is not registered, or its brokers have refused the catalogue. Producers and fetches of"
+                    + " local records continue, but reads of tiered records and seeks by time fail.",
             NextSteps.asSentence(NextSteps.AFTER_REFUSAL)),
     FOREIGN_BROKER(
             "The catalogue is being used by a broker that does not belong to this Kafka cluster.",
