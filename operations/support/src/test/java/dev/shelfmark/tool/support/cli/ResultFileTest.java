@@ -10,8 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
-import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,21 +32,43 @@ final class ResultFileTest {
         assertThat(directory.toFile().list()).containsExactly("result");
     }
 
+    /**
+     * The recorder gets a JVM of its own. It rewrites classes of the JDK when it starts, which can crash a JVM in which other
+     * tests are loading them (JDK-8277444).
+     */
     @Test
-    void aPrivateFilesNameIsSyncedToo(@TempDir Path directory) throws IOException {
+    void aPrivateFilesNameIsSyncedToo(@TempDir Path directory) throws IOException, InterruptedException {
         Path events = directory.resolve("events.jfr");
-        try (Recording recording = new Recording()) {
-            recording.enable("jdk.FileForce").withoutThreshold();
-            recording.start();
-
-            new ResultFile("--file", directory.resolve("result")).writePrivately(out -> out.write('a'));
-
-            recording.dump(events);
+        Path output = directory.resolve("output");
+        Process writer = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:StartFlightRecording:settings=none,+jdk.FileForce#enabled=true,filename=" + events,
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        PrivateWriter.class.getName(),
+                        directory.resolve("result").toString())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        try {
+            assertThat(writer.waitFor(2, TimeUnit.MINUTES)).isTrue();
+        } finally {
+            writer.destroyForcibly();
         }
 
+        assertThat(writer.exitValue()).as(Files.readString(output)).isZero();
         assertThat(RecordingFile.readAllEvents(events))
                 .map(event -> event.getString("path"))
                 .contains(directory.resolve(".").toString());
+    }
+
+    static final class PrivateWriter {
+        private PrivateWriter() {}
+
+        public static void main(String[] arguments) {
+            new ResultFile("--file", Path.of(arguments[0])).writePrivately(out -> out.write('a'));
+        }
     }
 
     @Test
