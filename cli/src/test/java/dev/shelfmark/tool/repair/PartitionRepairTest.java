@@ -23,7 +23,7 @@ import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
 import dev.shelfmark.tool.check.TieredCluster;
-import dev.shelfmark.tool.check.run.CheckRun;
+import dev.shelfmark.tool.check.finding.CheckSummary;
 import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import java.io.IOException;
@@ -151,7 +151,7 @@ final class PartitionRepairTest extends TieredCluster {
 
         assertThat(repair(" --yes").exits(1).err())
                 .contains(
-                        "scratch-0 stays quarantined: " + CheckRun.NO_LEADER + "\n",
+                        "scratch-0 stays quarantined: " + CheckSummary.NO_LEADER + "\n",
                         "gapped-0 stays quarantined: records",
                         LOSE);
         assertThat(Stream.of(scratch, gapped, orders).map(each -> BEHIND.endsAt(version(each.key()))))

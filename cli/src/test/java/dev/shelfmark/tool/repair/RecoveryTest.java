@@ -21,8 +21,8 @@ import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.tool.AuditFixture;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.check.TieredCluster;
+import dev.shelfmark.tool.check.finding.CheckSummary;
 import dev.shelfmark.tool.check.finding.FindingCause;
-import dev.shelfmark.tool.check.run.CheckRun;
 import dev.shelfmark.tool.support.cluster.ClusterRecords;
 import dev.shelfmark.tool.support.cluster.CutoverMarker;
 import java.io.IOException;
@@ -575,7 +575,7 @@ final class RecoveryTest extends TieredCluster {
                 assertThat(isQuarantined(scratch)).as("before brokers can open").isTrue();
             }
         };
-        assertThat(repair("").exits(1).err()).endsWith("scratch-0 stays quarantined: " + CheckRun.NO_LEADER + "\n");
+        assertThat(repair("").exits(1).err()).endsWith("scratch-0 stays quarantined: " + CheckSummary.NO_LEADER + "\n");
 
         assertThat(repair(" --yes").exits(1).err()).contains("is ready", "scratch-0", "no leader");
         assertThat(state()).isEqualTo(ClusterState.READY);

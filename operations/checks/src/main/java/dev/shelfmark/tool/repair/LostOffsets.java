@@ -10,7 +10,6 @@ import dev.shelfmark.tool.check.finding.CheckSummary.Unexamined;
 import dev.shelfmark.tool.check.finding.CheckedPartition;
 import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
-import dev.shelfmark.tool.check.rules.GapRules;
 import dev.shelfmark.tool.check.run.BucketIndex;
 import dev.shelfmark.tool.check.run.CheckScope;
 import dev.shelfmark.tool.check.run.ConsistencyChecker;
@@ -198,7 +197,7 @@ final class LostOffsets {
             boolean hasLeader =
                     partition.omissions().stream().noneMatch(omission -> omission.what() == Unexamined.PARTITIONS);
             for (Finding gap : hasLeader ? givenUp(findings, ofRetired) : List.<Finding>of()) {
-                gaps.add(new GivenUp(Objects.requireNonNull(gap.gap()), ofRetired.intersects(GapRules.offsetsOf(gap))));
+                gaps.add(new GivenUp(Objects.requireNonNull(gap.gap()), ofRetired.intersects(gap.offsets())));
             }
         });
         return guard == null ? List.of() : gaps;
@@ -229,15 +228,15 @@ final class LostOffsets {
         return findings.stream()
                 .filter(finding -> finding.gap() != null)
                 .filter(gap -> policy.acceptsDataLoss()
-                        || ofRetired.intersects(GapRules.offsetsOf(gap))
+                        || ofRetired.intersects(gap.offsets())
                         || (policy.isRetirable(gap.place()) && isListed))
-                .filter(gap -> !kept.intersects(GapRules.offsetsOf(gap)))
+                .filter(gap -> !kept.intersects(gap.offsets()))
                 .toList();
     }
 
     private static RangeSet<Long> offsets(List<Finding> findings, Predicate<Finding> wanted) {
         return TreeRangeSet.create(
-                findings.stream().filter(wanted).map(GapRules::offsetsOf).toList());
+                findings.stream().filter(wanted).map(Finding::offsets).toList());
     }
 
     /** A leader may serve a gap that has no row, for example in a topic that was once compacted. Groups get past it. */

@@ -10,7 +10,6 @@ import dev.shelfmark.tool.check.CheckSession;
 import dev.shelfmark.tool.check.finding.CheckSummary;
 import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
-import dev.shelfmark.tool.check.run.CheckRun;
 import dev.shelfmark.tool.check.run.CheckScope;
 import dev.shelfmark.tool.check.run.ConsistencyChecker;
 import dev.shelfmark.tool.check.snapshot.CatalogueMode;
@@ -211,7 +210,7 @@ final class OfflineRepair implements Repair {
     private ExitCode report(RepairPlan plan, List<QuarantinedPartition> unproved) {
         for (QuarantinedPartition partition : unproved) {
             session.print(partition.topicName() + "-" + partition.key().partition() + " stays quarantined: "
-                    + CheckRun.NO_LEADER);
+                    + CheckSummary.NO_LEADER);
         }
         plan.unfinished().forEach(session::print);
         return unproved.isEmpty() && plan.unfinished().isEmpty() ? ExitCode.OK : ExitCode.REFUSED;

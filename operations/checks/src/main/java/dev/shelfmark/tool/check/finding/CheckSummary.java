@@ -12,6 +12,11 @@ import java.util.Set;
  */
 public record CheckSummary(long partitions, long segments, long rows, Set<Omission> omissions) {
 
+    /** The message for a partition that cannot be fully checked because it has no leader. */
+    public static final String NO_LEADER =
+            "the partition has no leader, so its tiered offsets are unknown. Start one of its"
+                    + " replicas or delete the topic, and then run this again";
+
     /** The kinds of things that a run may be unable to examine. */
     public enum Unexamined {
         /** Whether records are missing at either end of a partition, or as a result of an unclean election. */

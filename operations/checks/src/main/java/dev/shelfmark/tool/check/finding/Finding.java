@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.check.finding;
 
+import com.google.common.collect.Range;
 import dev.shelfmark.audit.status.QuarantineStatus;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.PartitionSummary;
@@ -132,6 +133,11 @@ public record Finding(
     /** Returns a single finding that covers all of a partition's quarantines. */
     public static Finding ofQuarantines(Place place, List<Quarantine> quarantines) {
         return of(FindingCause.QUARANTINED, place, QuarantineStatus.describe(quarantines));
+    }
+
+    /** Returns the affected offsets, with an open end. Call this only if the finding names offsets. */
+    public Range<Long> offsets() {
+        return Range.closedOpen(Objects.requireNonNull(startOffset), Objects.requireNonNull(endOffset) + 1);
     }
 
     /** Whether the objects are at fault rather than the row, so that {@code --rewrite} cannot help. */

@@ -151,7 +151,7 @@ public final class LogStartCheck {
         snapshot.rows().all().stream()
                 .filter(ExpiredOffsets::isDeletedByBroker)
                 .forEach(row -> deleted.add(Range.closedOpen(row.startOffset(), row.endOffset() + 1)));
-        return deleted.encloses(GapRules.offsetsOf(finding));
+        return deleted.encloses(finding.offsets());
     }
 
     /**

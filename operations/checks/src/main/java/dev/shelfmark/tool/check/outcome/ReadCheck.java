@@ -118,9 +118,9 @@ public final class ReadCheck {
         ReadProbe probe = Objects.requireNonNull(sources.brokers()).probe(log.partition(), ReadProbe.FIRST, spared);
         if (probe.mayOccupyLeader()) {
             spared.add(probe.leader());
-        } else if (probe.result() == ReadProbe.Result.NOTHING_TO_READ && sources.tolerant() != null) {
+        } else if (probe.result() == ReadProbe.Result.NOTHING_TO_READ) {
             // A leader that has just fallen silent looks the same, and the run must say so.
-            sources.tolerant().ranges(Set.of(log.partition()));
+            sources.testLeader(log.partition());
         }
         return probe;
     }

@@ -19,7 +19,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -49,20 +49,12 @@ public final class RetentionCheck {
         this.now = now;
     }
 
-    /** Adds a finding if a deletion has been failing or hanging for too long, and returns whether one has. */
-    public boolean addStalledDeletion(
-            PartitionSnapshot snapshot, @Nullable PartitionLog log, List<Finding> ofPartition) {
-        DeletionProgress.Stall stall =
-                deletions(snapshot, log).stall(now, options.stalledAfter).orElse(null);
-        if (stall == null) {
-            return false;
-        }
-        Finding stalled = snapshot.finding(FindingCause.STALLED_DELETION, stall.segment(), stall.detail())
-                .withSince(stall.since());
-        ofPartition.removeIf(finding -> finding.cause() == FindingCause.DANGLING_DELETE
-                && Objects.equals(finding.segmentId(), stalled.segmentId()));
-        ofPartition.add(stalled);
-        return true;
+    /** Returns a finding if a deletion has been failing or hanging for too long. */
+    public Optional<Finding> stalledDeletion(PartitionSnapshot snapshot, @Nullable PartitionLog log) {
+        return deletions(snapshot, log)
+                .stall(now, options.stalledAfter)
+                .map(stall -> snapshot.finding(FindingCause.STALLED_DELETION, stall.segment(), stall.detail())
+                        .withSince(stall.since()));
     }
 
     private DeletionProgress deletions(PartitionSnapshot snapshot, @Nullable PartitionLog log) {

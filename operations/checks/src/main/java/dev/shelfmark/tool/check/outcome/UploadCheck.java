@@ -2,7 +2,6 @@ package dev.shelfmark.tool.check.outcome;
 
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_STARTED;
 
-import dev.shelfmark.store.TextualId;
 import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.snapshot.CheckOptions;
@@ -20,7 +19,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Finds partitions whose uploads do not keep up. */
@@ -51,23 +49,18 @@ public final class UploadCheck {
         this.isSingleRun = isSingleRun;
     }
 
-    /** Adds a finding if the rows of unfinished uploads prove a stall, and returns whether they do. */
-    public boolean addStalledAttempts(PartitionSnapshot snapshot, UploadProgress uploads, List<Finding> findings) {
+    /** Returns a finding if the rows of unfinished uploads prove a stall. */
+    public Optional<Finding> stalledAttempts(PartitionSnapshot snapshot, UploadProgress uploads) {
         UploadProgress.Stall stall = uploads.stall(now, limit).orElse(null);
         // The monitor's findings page somebody, so it first gives a short outage of the bucket time to end.
         if (stall == null || (!isSingleRun && stall.since().isAfter(now.minus(limit)))) {
-            return false;
+            return Optional.empty();
         }
-        Set<String> attempts = snapshot.rows().in(COPY_SEGMENT_STARTED).stream()
+        long attempts = snapshot.rows().in(COPY_SEGMENT_STARTED).stream()
                 .filter(uploads::isPendingAttempt)
-                .map(row -> TextualId.of(row.segmentId()))
-                .collect(Collectors.toSet());
-        findings.removeIf(
-                finding -> finding.cause() == FindingCause.DANGLING_COPY && attempts.contains(finding.segmentId()));
-        String unfinished =
-                attempts.size() > 1 ? "; " + Formats.count(attempts.size()) + " attempts are unfinished" : "";
-        findings.add(stalled(snapshot.place(), stall, unfinished));
-        return true;
+                .count();
+        String unfinished = attempts > 1 ? "; " + Formats.count(attempts) + " attempts are unfinished" : "";
+        return Optional.of(stalled(snapshot.place(), stall, unfinished));
     }
 
     private Finding stalled(Finding.Place place, UploadProgress.Stall stall, String more) {

@@ -5,89 +5,49 @@ import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
-import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
 import dev.shelfmark.tool.check.snapshot.SegmentCoverage;
 import dev.shelfmark.tool.check.snapshot.SegmentObjects;
-import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import dev.shelfmark.tool.support.log.EarlierLog;
 import dev.shelfmark.tool.support.log.LeaderLog.Membership;
-import dev.shelfmark.tool.support.log.RecordSet;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Finds the finished rows that consumers cannot read, because their segments have expired, have lost their objects or
- * are not part of the brokers' log. The remaining finished rows are compared with their objects.
+ * Decides which finished rows consumers can read. It reports the rows whose segments have expired or are not part of
+ * the brokers' log, and compares the others with their objects. {@link ObjectRules} reports objects that are missing.
  */
 final class FinishedRowRules {
 
     private FinishedRowRules() {}
 
-    static SegmentRules.Step evaluate(PartitionSnapshot snapshot) {
+    static RuleStep evaluate(PartitionSnapshot snapshot) {
         List<Finding> findings = new ArrayList<>();
         List<SegmentRecord> readable = new ArrayList<>();
         // Each of its segments has a finding, so that a repair can retire it, but all describe the whole earlier log.
         String earlierLog = snapshot.earlierLog().map(EarlierLog::describe).orElse("");
         for (SegmentRecord row : snapshot.rows().in(COPY_SEGMENT_FINISHED)) {
-            Optional<Finding> finding = whyUnreadable(snapshot, row, earlierLog);
+            boolean isAbandoned = snapshot.membershipOf(row) == Membership.ABANDONED;
+            boolean isTrusted = !isAbandoned && ObjectRules.isTooRecentToJudge(snapshot, row);
+            if (!isAbandoned && !isTrusted && snapshot.isLost(row)) {
+                continue;
+            }
+            Optional<Finding> finding = isTrusted ? Optional.empty() : whyUnreadable(snapshot, row, earlierLog);
             if (finding.isEmpty()) {
                 readable.add(row);
                 finding = compareWithObjects(snapshot, row);
             }
-            if (finding.isPresent()) {
-                findings.add(finding.get());
-            }
+            finding.ifPresent(findings::add);
         }
         List<SegmentRecord> intact = new ArrayList<>(readable);
         intact.removeIf(row -> snapshot.objects() != null && !snapshot.hasIntactObjects(row));
-        return new SegmentRules.Step(findings, new SegmentCoverage(readable, intact));
-    }
-
-    /**
-     * Finds the rows whose objects all exist but cannot be read.
-     *
-     * @param coverage the segments that can be read once the partition is repaired
-     */
-    static List<Finding> damagedObjects(PartitionSnapshot snapshot, SegmentCoverage coverage) {
-        List<SegmentRecord> damaged = new ArrayList<>(coverage.segments());
-        damaged.removeIf(row -> !isDamaged(snapshot, row));
-        if (damaged.isEmpty()) {
-            return List.of();
-        }
-        RecordSet intact = coverage.intactRecords();
-        List<Finding> findings = new ArrayList<>();
-        for (SegmentRecord row : damaged) {
-            String problem = Objects.requireNonNull(snapshot.objectsOf(row)).problem();
-            if (intact.covers(row, snapshot.goneBefore())) {
-                findings.add(snapshot.finding(
-                                FindingCause.CONTRADICTION, row, problem + "; other segments contain the same records")
-                        .withAdvice("The objects are at fault, not the row. " + FindingType.DAMAGED_SEGMENT.advice()));
-            } else {
-                findings.add(snapshot.finding(FindingCause.DAMAGED_OBJECT, row, problem));
-            }
-        }
-        return findings;
-    }
-
-    private static boolean isDamaged(PartitionSnapshot snapshot, SegmentRecord row) {
-        SegmentObjects objects = snapshot.objectsOf(row);
-        return objects != null && objects.complete() && objects.hasProblem() && !snapshot.isBelowLogStart(row);
+        return new RuleStep(findings, new SegmentCoverage(readable, intact));
     }
 
     private static Optional<Finding> whyUnreadable(PartitionSnapshot snapshot, SegmentRecord row, String earlierLog) {
         if (snapshot.isPaused() && snapshot.isBelowLogStart(row)) {
             return Optional.of(expired(snapshot, row));
-        }
-        if (snapshot.membershipOf(row) != Membership.ABANDONED) {
-            if (snapshot.isInFlight(row) && !isLostForLeader(snapshot, row)) {
-                return Optional.empty();
-            }
-            if (snapshot.isLost(row)) {
-                return Optional.of(withoutObjects(snapshot, row, "").withAction(snapshot.retirementOf(row)));
-            }
         }
         Optional<String> whyOutside = snapshot.whyOutsideLog(row);
         if (whyOutside.isEmpty() || isWrong(snapshot, row)) {
@@ -110,30 +70,13 @@ final class FinishedRowRules {
                 .isPresent();
     }
 
-    /** Whether the leader has to read a lost segment from the bucket, so that a repair can ask it instead of waiting. */
-    private static boolean isLostForLeader(PartitionSnapshot snapshot, SegmentRecord row) {
-        TieredOffsets tiered = snapshot.leaderOffsets();
-        return snapshot.isLost(row) && tiered != null && row.startOffset() < tiered.localStart();
-    }
-
     private static Finding expired(PartitionSnapshot snapshot, SegmentRecord row) {
         String detail = "the segment has expired, because the log starts at offset " + snapshot.goneBefore();
         return snapshot.finding(FindingCause.EXPIRED_ROW, row, detail).withAdvice(ExpiredRows.advice(snapshot.topic()));
     }
 
-    private static Finding withoutObjects(PartitionSnapshot snapshot, SegmentRecord row, String remark) {
-        SegmentObjects objects = snapshot.objectsOf(row);
-        String detail = objects == null ? "none of the segment's objects exists" : objects.problem();
-        return snapshot.finding(FindingCause.ROW_WITHOUT_OBJECT, row, detail + remark);
-    }
-
     private static Optional<Finding> compareWithObjects(PartitionSnapshot snapshot, SegmentRecord row) {
         SegmentObjects objects = snapshot.objectsOf(row);
-        if (snapshot.isLost(row)) {
-            // This row was changed within --age, or whyUnreadable would have caught it. Do not retire it yet, because
-            // we may be looking at a replica of the bucket that is lagging behind.
-            return Optional.of(withoutObjects(snapshot, row, "; the segment is more recent than --age"));
-        }
         if (objects == null || objects.hasProblem() || snapshot.isBelowLogStart(row)) {
             return Optional.empty();
         }

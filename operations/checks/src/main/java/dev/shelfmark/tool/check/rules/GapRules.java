@@ -3,19 +3,15 @@ package dev.shelfmark.tool.check.rules;
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 
 import com.google.common.collect.Range;
-import com.google.common.collect.RangeSet;
-import com.google.common.collect.TreeRangeSet;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.check.finding.Finding;
 import dev.shelfmark.tool.check.finding.FindingCause;
-import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
 import dev.shelfmark.tool.check.snapshot.SegmentCoverage;
 import dev.shelfmark.tool.check.snapshot.SegmentObjects;
 import dev.shelfmark.tool.support.log.Gap;
 import dev.shelfmark.tool.support.log.LeaderLog;
 import java.util.List;
-import java.util.Objects;
 
 /** Finds offsets of a partition that no readable segment holds. */
 public final class GapRules {
@@ -33,37 +29,24 @@ public final class GapRules {
     private GapRules() {}
 
     /**
-     * Returns a finding for each gap.
+     * Returns the gaps among the offsets that have not expired.
      *
      * @param coverage the segments that can be read once the partition is repaired
      * @param firstRetained the offset before which everything has expired
      */
-    static List<Finding> evaluate(PartitionSnapshot snapshot, SegmentCoverage coverage, long firstRetained) {
+    static List<Gap> find(PartitionSnapshot snapshot, SegmentCoverage coverage, long firstRetained) {
         return snapshot.gapsLeftBy(coverage.segments()).stream()
                 .flatMap(gap -> gap.from(firstRetained).stream())
                 .filter(gap -> !snapshot.rows().omits(gap))
+                .toList();
+    }
+
+    /** Returns a finding for each of these gaps. */
+    static List<Finding> evaluate(PartitionSnapshot snapshot, SegmentCoverage coverage, List<Gap> gaps) {
+        return gaps.stream()
                 .map(gap -> finding(snapshot, gap))
                 .map(gap -> isProvedLost(snapshot, coverage, gap) ? gap.withAction(new Finding.MoveConsumers()) : gap)
                 .toList();
-    }
-
-    /**
-     * Removes the gaps that are already explained by findings about missing objects, so that the operator sees each
-     * loss only once. A repair needs both findings, because the gap remains after the rows are retired.
-     */
-    public static List<Finding> withoutRepetitions(List<Finding> findings) {
-        RangeSet<Long> lost = TreeRangeSet.create();
-        findings.stream()
-                .filter(finding -> finding.cause() == FindingCause.ROW_WITHOUT_OBJECT)
-                .forEach(finding -> lost.add(offsetsOf(finding)));
-        return findings.stream()
-                .filter(finding -> finding.kind() != FindingType.GAP || !lost.encloses(offsetsOf(finding)))
-                .toList();
-    }
-
-    public static Range<Long> offsetsOf(Finding finding) {
-        return Range.closedOpen(
-                Objects.requireNonNull(finding.startOffset()), Objects.requireNonNull(finding.endOffset()) + 1);
     }
 
     /**
@@ -85,12 +68,9 @@ public final class GapRules {
     private static boolean mayHoldRecordsOf(Finding gap, SegmentObjects objects, PartitionSnapshot snapshot) {
         SegmentRecord segment =
                 objects.row(snapshot.now()).orElse(snapshot.rows().find(objects.id()));
-        return segment == null || overlaps(gap, segment);
-    }
-
-    static boolean overlaps(Finding gap, SegmentRecord segment) {
-        return segment.startOffset() <= Objects.requireNonNull(gap.endOffset())
-                && Objects.requireNonNull(gap.startOffset()) <= segment.endOffset();
+        Range<Long> missing = gap.offsets();
+        return segment == null
+                || (segment.startOffset() < missing.upperEndpoint() && missing.lowerEndpoint() <= segment.endOffset());
     }
 
     private static Finding finding(PartitionSnapshot snapshot, Gap gap) {

@@ -55,10 +55,10 @@ public final class MissingRowRules {
      *
      * @param finishedRows the segments that consumers can read now
      */
-    static SegmentRules.Step evaluate(PartitionSnapshot snapshot, SegmentCoverage finishedRows) {
+    static RuleStep evaluate(PartitionSnapshot snapshot, SegmentCoverage finishedRows) {
         List<SegmentRecord> candidates = candidates(snapshot);
         if (candidates.isEmpty()) {
-            return new SegmentRules.Step(List.of(), finishedRows);
+            return new RuleStep(List.of(), finishedRows);
         }
         List<SegmentRecord> withoutRow = selectWithoutRow(snapshot, candidates, finishedRows);
         ExistingRows withRow = selectWithRow(snapshot, candidates, finishedRows.with(withoutRow));
@@ -68,7 +68,7 @@ public final class MissingRowRules {
 
         List<Finding> findings = new ArrayList<>(withRow.contradictions());
         rebuilt.forEach(segment -> findings.add(missingRow(snapshot, segment)));
-        return new SegmentRules.Step(findings, finishedRows.with(rebuilt));
+        return new RuleStep(findings, finishedRows.with(rebuilt));
     }
 
     /** The rebuildable segments that belong to the brokers' log, as their objects describe them, oldest upload first. */

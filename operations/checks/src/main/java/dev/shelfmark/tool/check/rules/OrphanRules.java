@@ -14,6 +14,7 @@ import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import dev.shelfmark.tool.support.log.Actor;
 import dev.shelfmark.tool.support.log.ExpiredOffsets;
+import dev.shelfmark.tool.support.log.Gap;
 import dev.shelfmark.tool.support.log.LeaderLog;
 import dev.shelfmark.tool.support.log.RecordSet;
 import dev.shelfmark.tool.support.log.RetentionLimits;
@@ -41,14 +42,14 @@ public final class OrphanRules {
     private final PartitionSnapshot snapshot;
     private final SegmentCoverage coverage;
     private final RecordSet intactRecords;
-    private final List<Finding> gaps;
+    private final List<Gap> gaps;
 
     // These go through all rows or objects, and most partitions never need them.
     private final Supplier<Boolean> isFull = Suppliers.memoize(this::isFull);
     private final Supplier<NavigableMap<Long, Long>> recordedDeletions = Suppliers.memoize(this::recordedDeletions);
     private final Supplier<Boolean> hasPossibleLastCopy = Suppliers.memoize(this::hasPossibleLastCopy);
 
-    private OrphanRules(PartitionSnapshot snapshot, SegmentCoverage coverage, List<Finding> gaps) {
+    private OrphanRules(PartitionSnapshot snapshot, SegmentCoverage coverage, List<Gap> gaps) {
         this.snapshot = snapshot;
         this.coverage = coverage;
         this.intactRecords = coverage.intactRecords();
@@ -61,7 +62,7 @@ public final class OrphanRules {
      * @param coverage the segments that can be read once the partition is repaired
      * @param gaps the offsets that cannot be read even after the repair
      */
-    static List<Finding> evaluate(PartitionSnapshot snapshot, SegmentCoverage coverage, List<Finding> gaps) {
+    static List<Finding> evaluate(PartitionSnapshot snapshot, SegmentCoverage coverage, List<Gap> gaps) {
         if (!snapshot.hasObjects()) {
             return List.of();
         }
@@ -240,7 +241,8 @@ public final class OrphanRules {
      */
     private boolean mayFillAGap(SegmentRecord segment) {
         if (snapshot.log() == null) {
-            return gaps.stream().anyMatch(gap -> GapRules.overlaps(gap, segment));
+            return gaps.stream()
+                    .anyMatch(gap -> segment.startOffset() < gap.end() && gap.start() <= segment.endOffset());
         }
         TieredOffsets tiered = snapshot.leaderOffsets();
         long firstUntiered = Math.max(snapshot.goneBefore(), snapshot.rows().highestOffset() + 1);

@@ -1,5 +1,7 @@
 package dev.shelfmark.tool.check.rules;
 
+import static java.util.function.Predicate.not;
+
 import dev.shelfmark.store.PartitionSummary;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.SegmentState;
@@ -9,10 +11,11 @@ import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
 import dev.shelfmark.tool.check.snapshot.SegmentCoverage;
 import dev.shelfmark.tool.check.snapshot.TopicExistence;
 import dev.shelfmark.tool.support.cluster.StaleOffsets;
+import dev.shelfmark.tool.support.log.Gap;
+import dev.shelfmark.tool.support.log.GivenUpGaps;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -21,47 +24,52 @@ import java.util.Optional;
  */
 public final class SegmentRules {
 
-    /** The findings of one group of rules, and the segments that can be read once those findings are repaired. */
-    record Step(List<Finding> findings, SegmentCoverage coverage) {}
-
     private SegmentRules() {}
 
-    public static List<Finding> evaluate(PartitionSnapshot snapshot) {
-        if (snapshot.isLeftOut()) {
-            return List.of();
+    public static Verdict judge(PartitionSnapshot snapshot) {
+        TopicExistence existence = snapshot.topic().existence();
+        // No consumer needs the segments of a topic that has just been deleted, and Kafka may still be deleting them.
+        if (snapshot.isLeftOut() || existence == TopicExistence.RECENTLY_DELETED) {
+            return Verdict.withoutGaps(snapshot, List.of());
         }
-        if (snapshot.topic().existence() == TopicExistence.DELETED) {
-            return evaluateDeletedTopic(snapshot);
+        if (existence == TopicExistence.DELETED) {
+            return Verdict.withoutGaps(snapshot, evaluateDeletedTopic(snapshot));
         }
-        if (snapshot.topic().existence() == TopicExistence.RECENTLY_DELETED) {
-            // No consumer needs the topic's segments, but Kafka may still be deleting them.
-            return List.of();
-        }
-        if (snapshot.topic().existence() == TopicExistence.DELETION_ABANDONED) {
-            String detail = "the segment's topic no longer exists, but its rows are more recent than --age";
-            return snapshot.rows().live().stream()
-                    .map(row -> snapshot.leftover(FindingCause.DELETED_TOPIC, row, detail))
-                    .toList();
+        if (existence == TopicExistence.DELETION_ABANDONED) {
+            return Verdict.withoutGaps(snapshot, evaluateAbandonedDeletion(snapshot));
         }
         if (snapshot.isTieringOff()) {
-            return evaluateUntieredTopic(snapshot);
+            return Verdict.withoutGaps(snapshot, evaluateUntieredTopic(snapshot));
         }
-        Step finishedRows = FinishedRowRules.evaluate(snapshot);
-        Step missingRows = MissingRowRules.evaluate(snapshot, finishedRows.coverage());
+        return judgeTieredTopic(snapshot);
+    }
+
+    /** First works out which segments can be read once the rows are repaired, and then judges the rest by them. */
+    private static Verdict judgeTieredTopic(PartitionSnapshot snapshot) {
+        RuleStep finishedRows = FinishedRowRules.evaluate(snapshot);
+        RuleStep missingRows = MissingRowRules.evaluate(snapshot, finishedRows.coverage());
         SegmentCoverage coverage = missingRows.coverage();
-        List<Finding> damaged = FinishedRowRules.damagedObjects(snapshot, coverage);
         long firstRetained = snapshot.firstRetained(coverage);
-        List<Finding> gaps = GapRules.evaluate(snapshot, coverage, firstRetained);
-        List<Finding> dangling = DanglingRowRules.evaluate(snapshot, coverage);
-        List<Finding> orphans = OrphanRules.evaluate(snapshot, coverage, gaps);
-        List<Finding> findings = new ArrayList<>();
-        List.of(finishedRows.findings(), missingRows.findings(), damaged, gaps, dangling, orphans)
-                .forEach(findings::addAll);
-        // Do not report missing objects if the segment has expired anyway. Kafka's retention will remove the row, and
-        // move the log start offset past it.
-        findings.removeIf(finding -> finding.cause() == FindingCause.ROW_WITHOUT_OBJECT
-                && Objects.requireNonNull(finding.endOffset()) < firstRetained);
-        return findings;
+        List<Gap> gaps = GapRules.find(snapshot, coverage, firstRetained);
+        GivenUpGaps recorded = snapshot.rows().givenUp();
+        List<Gap> givenUp = gaps.stream().filter(recorded::accepts).toList();
+        List<Gap> lost = gaps.stream().filter(not(recorded::accepts)).toList();
+
+        List<Finding> findings = new ArrayList<>(finishedRows.findings());
+        findings.addAll(missingRows.findings());
+        findings.addAll(ObjectRules.missing(snapshot, firstRetained));
+        findings.addAll(ObjectRules.damaged(snapshot, coverage));
+        findings.addAll(GapRules.evaluate(snapshot, coverage, lost));
+        findings.addAll(DanglingRowRules.evaluate(snapshot, coverage));
+        findings.addAll(OrphanRules.evaluate(snapshot, coverage, gaps));
+        return new Verdict(snapshot, findings, givenUp);
+    }
+
+    private static List<Finding> evaluateAbandonedDeletion(PartitionSnapshot snapshot) {
+        String detail = "the segment's topic no longer exists, but its rows are more recent than --age";
+        return snapshot.rows().live().stream()
+                .map(row -> snapshot.leftover(FindingCause.DELETED_TOPIC, row, detail))
+                .toList();
     }
 
     private static List<Finding> evaluateDeletedTopic(PartitionSnapshot snapshot) {

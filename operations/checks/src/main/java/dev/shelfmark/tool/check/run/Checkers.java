@@ -10,7 +10,6 @@ import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.cli.TopicCopy;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.kafka.Brokers;
-import dev.shelfmark.tool.support.kafka.TolerantLeaders;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the {@link ConsistencyChecker} for every command. */
@@ -69,8 +68,7 @@ public final class Checkers {
             @Nullable TopicCopy copy,
             @Nullable StoreHandle outdated) {
         Brokers own = brokers != null && brokers.clusterId().equals(clusterId) ? brokers : null;
-        TolerantLeaders tolerant = own != null && options.onlyReads() ? new TolerantLeaders(own) : null;
-        Sources sources = new Sources(clusterId, filter, listing, store, own, tolerant, copy, outdated);
+        Sources sources = new Sources(clusterId, filter, listing, store, own, options.onlyReads(), copy, outdated);
         return new ConsistencyChecker(sources, options, context, progress);
     }
 }

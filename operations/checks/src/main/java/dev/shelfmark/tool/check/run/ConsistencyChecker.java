@@ -17,7 +17,6 @@ import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.outcome.Observations;
 import dev.shelfmark.tool.check.rules.ClusterRules;
 import dev.shelfmark.tool.check.rules.ExpiredRows;
-import dev.shelfmark.tool.check.rules.GapRules;
 import dev.shelfmark.tool.check.snapshot.CatalogueMode;
 import dev.shelfmark.tool.check.snapshot.CheckOptions;
 import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
@@ -27,7 +26,6 @@ import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.cli.TopicCopy;
 import dev.shelfmark.tool.support.cluster.ClusterIdentity;
 import dev.shelfmark.tool.support.cluster.OutdatedCatalogue;
-import dev.shelfmark.tool.support.cluster.Statuses;
 import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -193,9 +191,7 @@ public final class ConsistencyChecker {
 
     /** Reads what the brokers' plugins report during a migration or after a rollback, while a copy stands in for the catalogue. */
     public Optional<ClusterStatus> statusOfPlugin() {
-        return Optional.ofNullable(sources.outdated())
-                .map(store -> Statuses.read(store.administration(), clusterId(), sources.brokers(), context.now()))
-                .filter(status -> status.record().isPresent());
+        return sources.readStatusOfPlugin(context.now());
     }
 
     /** Reads the brokers' current refusals from the store. */
@@ -366,49 +362,25 @@ public final class ConsistencyChecker {
             return new CheckRun(this, sources, new CheckScope(CatalogueMode.IN_USE, keys::contains, keys), outcomes)
                     .run(
                             (partition, snapshot) ->
-                                    each.accept(partition.withFindings(reportable(partition.findings())), snapshot),
+                                    each.accept(partition.withFindings(shown(partition.findings())), snapshot),
                             reporting(later));
         });
         progress.end();
         return summary;
     }
 
-    /**
-     * Wraps a consumer so that it gets only the findings that an operator should see. A repair needs the others too.
-     */
+    /** Wraps a consumer so that it gets only the findings that an operator should see. */
     private Consumer<List<Finding>> reporting(Consumer<List<Finding>> reported) {
-        return findings -> reported.accept(reportable(findings));
+        return findings -> reported.accept(shown(findings));
     }
 
-    private List<Finding> reportable(List<Finding> findings) {
-        return GapRules.withoutRepetitions(findings).stream()
-                .filter(this::isWorthReporting)
-                .toList();
+    private List<Finding> shown(List<Finding> findings) {
+        return new ShownFindings(sources.hasDatabase(), index != null, options.quick).among(findings);
     }
 
     private CheckSummary run(CheckRun check, Consumer<List<Finding>> found) {
         CheckSummary summary = check.run(found);
         progress.end();
         return summary;
-    }
-
-    /**
-     * Whether to show a finding to the operator. Kafka's metadata topic keeps the segments of a deleted topic forever,
-     * even after an operator has removed their objects. So that the alert can clear, we ignore such segments once the
-     * bucket shows that their objects are gone. A quick check does not list the bucket, so it always ignores them.
-     */
-    private boolean isWorthReporting(Finding finding) {
-        if (sources.hasDatabase()) {
-            return true;
-        }
-        return switch (finding.kind()) {
-            // Kafka's own manager keeps the highest offsets even in a healthy deletion.
-            case LEFTOVER_SEGMENT ->
-                finding.cause() != FindingCause.DELETING_WITH_OFFSETS
-                        && (index == null ? !options.quick : finding.deletableBytes() > 0);
-            // Nobody purges a copy, however long a monitor keeps it.
-            case PURGE_BACKLOG -> false;
-            default -> true;
-        };
     }
 }

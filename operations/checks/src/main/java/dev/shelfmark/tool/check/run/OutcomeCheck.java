@@ -13,6 +13,7 @@ import dev.shelfmark.tool.check.outcome.ReadCheck;
 import dev.shelfmark.tool.check.outcome.RemoteSize;
 import dev.shelfmark.tool.check.outcome.RetentionCheck;
 import dev.shelfmark.tool.check.outcome.UploadCheck;
+import dev.shelfmark.tool.check.rules.Verdict;
 import dev.shelfmark.tool.check.snapshot.CheckOptions;
 import dev.shelfmark.tool.check.snapshot.PartitionRows;
 import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
@@ -32,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -114,30 +116,32 @@ final class OutcomeCheck {
     }
 
     /**
-     * Returns a partition's findings with those about its outcomes added. A stall replaces the findings about the
-     * unfinished uploads or deletions that are part of it.
+     * Returns the stalls that a partition's rows prove, and remembers what {@link #finish} needs to judge the rest of its
+     * outcomes.
      */
-    List<Finding> add(PartitionSnapshot snapshot, List<Finding> findings) {
+    List<Finding> observe(Verdict verdict) {
+        PartitionSnapshot snapshot = verdict.snapshot().withoutEarlierLog();
         if (skipped.contains(snapshot.key()) || !snapshot.topic().existence().exists() || snapshot.isTieringOff()) {
-            return findings;
+            return List.of();
         }
         PartitionOutcome earlier =
                 observations.earlier(snapshot.key(), snapshot.topic().name());
         observations.put(snapshot.key(), earlier.outdated());
-        if (findings.stream().anyMatch(Finding::needsRecovery)
+        if (verdict.findings().stream().anyMatch(Finding::needsRecovery)
                 || unknownLogs.contains(snapshot.partition())
                 || sources.isUnanswered(snapshot.partition().topicPartition())) {
-            return findings;
+            return List.of();
         }
         PartitionLog log = logs.get(snapshot.partition());
         PartitionRows rows = snapshot.rows();
         UploadProgress progress =
                 new UploadProgress(rows.summary(), rows.all(), log, log == null || rows.hasAllFrom(log.localStart()));
-        List<Finding> all = new ArrayList<>(findings);
-        boolean uploadIsStalled = uploads.addStalledAttempts(snapshot, progress, all);
-        boolean deletionIsStalled = retention.addStalledDeletion(snapshot, log, all);
+        Optional<Finding> stalledUpload = uploads.stalledAttempts(snapshot, progress);
+        Optional<Finding> stalledDeletion = retention.stalledDeletion(snapshot, log);
+        List<Finding> stalls =
+                Stream.concat(stalledUpload.stream(), stalledDeletion.stream()).toList();
         if (log == null) {
-            return all;
+            return stalls;
         }
         RemoteSize remote = remoteSize(snapshot);
         UploadProgress certain = progress.withoutExpired(expiredSince(earlier, remote.bytes()));
@@ -146,19 +150,19 @@ final class OutcomeCheck {
                 new PartitionOutcome(
                         snapshot.topic().name(),
                         true,
-                        uploads.observe(snapshot.place(), log, certain, earlier.uploads(), uploadIsStalled),
+                        uploads.observe(snapshot.place(), log, certain, earlier.uploads(), stalledUpload.isPresent()),
                         retention.observe(
                                 snapshot,
                                 log,
                                 new RetentionCheck.Sizes(remote, progress.waitingBytes()),
                                 earlier.retention().backlog(),
-                                deletionIsStalled),
+                                stalledDeletion.isPresent()),
                         logStarts.observe(snapshot, log, earlier),
                         lateEpochs.observe(snapshot, log, earlier.withoutEpoch())));
         if (reads != null && !lateLeaders.contains(snapshot.place())) {
             reads.add(snapshot.place(), log);
         }
-        return all;
+        return stalls;
     }
 
     /** Returns by how many bytes the remote storage has shrunk since the last check, as far as we know. */

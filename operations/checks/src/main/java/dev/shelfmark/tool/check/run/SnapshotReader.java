@@ -18,10 +18,12 @@ import dev.shelfmark.tool.check.snapshot.SegmentObjects;
 import dev.shelfmark.tool.check.snapshot.Sources;
 import dev.shelfmark.tool.check.snapshot.Topics;
 import dev.shelfmark.tool.support.kafka.Answer;
+import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.Leaders;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TieredOffsets;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
+import dev.shelfmark.tool.support.kafka.TopicStatus;
 import dev.shelfmark.tool.support.log.EarlierLog;
 import dev.shelfmark.tool.support.log.LeaderLog;
 import java.util.ArrayList;
@@ -30,6 +32,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -319,6 +322,27 @@ final class SnapshotReader {
     PartitionSnapshot withCurrentLog(PartitionSnapshot snapshot) {
         PartitionLog onDisk = readLocalLog(snapshot);
         return snapshot.withLog(topics.logs(List.of(snapshot.key())).get(snapshot.key()), onDisk);
+    }
+
+    /**
+     * Replaces an excerpt with all rows of the partition. We then ask the leader again, because retention may have
+     * deleted rows since its last answer.
+     */
+    PartitionSnapshot withAllRows(PartitionSnapshot excerpt) {
+        return withCurrentLog(withObjects(excerpt.withRows(readRows(excerpt.key()))));
+    }
+
+    /** Asks the brokers again whether the topic exists, and about its settings. */
+    PartitionSnapshot withCurrentTopic(PartitionSnapshot snapshot) {
+        TopicIdPartition partition = snapshot.partition();
+        Brokers brokers = Objects.requireNonNull(sources.brokers());
+        if (brokers.topicStatus(partition.topicId(), partition.topic()).presence() == TopicStatus.Presence.GONE) {
+            return snapshot.withTopic(snapshot.topic().justDeleted());
+        }
+        Leaders leaders = Objects.requireNonNull(sources.leaders());
+        PartitionLog log =
+                Answer.onlyKnown(leaders.logs(List.of(partition.topic()))).get(partition);
+        return log == null ? snapshot : snapshot.withTopic(snapshot.topic().withInfo(log.topic()));
     }
 
     private @Nullable PartitionLog readLocalLog(PartitionSnapshot snapshot) {

@@ -17,4 +17,14 @@ public record KnownTopic(
         TopicExistence existence,
         @Nullable TopicInfo info,
         Map<Integer, Integer> leaders,
-        boolean shared) {}
+        boolean shared) {
+
+    /** Returns this topic as it is right after its deletion. */
+    public KnownTopic justDeleted() {
+        return new KnownTopic(name, TopicExistence.RECENTLY_DELETED, null, Map.of(), shared);
+    }
+
+    public KnownTopic withInfo(TopicInfo current) {
+        return new KnownTopic(name, existence, current, leaders, shared);
+    }
+}

@@ -61,6 +61,11 @@ public record PartitionSnapshot(
                 key, topic, newRows, log, tiered, onDisk, objects, mayMissObjects, mode, now, options);
     }
 
+    public PartitionSnapshot withTopic(KnownTopic newTopic) {
+        return new PartitionSnapshot(
+                key, newTopic, rows, log, tiered, onDisk, objects, mayMissObjects, mode, now, options);
+    }
+
     public PartitionSnapshot withLog(@Nullable LeaderLog newLog, @Nullable PartitionLog local) {
         return new PartitionSnapshot(
                 key, topic, rows, newLog, tiered, local, objects, mayMissObjects, mode, now, options);
@@ -147,6 +152,13 @@ public record PartitionSnapshot(
     /** Whether a timestamp (in epoch milliseconds) is within {@code --age} of now, or in the future. */
     public boolean isRecent(long timeMs) {
         return timeMs >= now.minus(options.age).toEpochMilli();
+    }
+
+    /** Whether the deletion of a finished segment has begun or ended within {@code --age}. */
+    public boolean hasRecentDeletion() {
+        return rows.all().stream()
+                .anyMatch(row ->
+                        row.state().inDeletion() && row.finishedVersion() != 0 && isRecent(row.eventTimestampMs()));
     }
 
     /** Whether a broker may still be working on a segment. */
