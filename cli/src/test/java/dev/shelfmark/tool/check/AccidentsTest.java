@@ -346,8 +346,9 @@ final class AccidentsTest extends TieredCluster {
 
     @Test
     void aClusterThatHasTheMarkerButIsNotRegisteredHasLostItsCatalogue() {
-        shell.brokers.createMetadataTopic(3, (short) 1);
-        CutoverMarker.put(shell.brokers, shell.brokers.metadataTopic().orElseThrow(), () -> {});
+        shell.brokers.metadataTopic().create(3, (short) 1);
+        CutoverMarker.put(
+                shell.brokers, shell.brokers.metadataTopic().describe().orElseThrow(), () -> {});
         shell.topic(UUID.randomUUID(), MetadataTopic.NAME, -1);
         shell.store().administration().deleteCluster(Shell.CLUSTER, partitions -> {});
 

@@ -266,7 +266,7 @@ final class CheckWithoutStoreTest extends TieredCluster {
     }
 
     private int metadataPartition() {
-        return shell.brokers.metadataTopic().orElseThrow().partitionOf(partition);
+        return shell.brokers.metadataTopic().describe().orElseThrow().partitionOf(partition);
     }
 
     @Test

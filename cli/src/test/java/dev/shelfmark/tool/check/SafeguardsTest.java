@@ -290,7 +290,7 @@ final class SafeguardsTest extends TieredCluster {
         shell.brokers.deleteMetadataTopic();
 
         assertThat(repair("").exits(0).err()).contains("would put the cutover marker back");
-        assertThat(shell.brokers.hasMetadataTopic()).isFalse();
+        assertThat(shell.brokers.metadataTopic().exists()).isFalse();
         assertThat(record().revision()).isEqualTo(2);
     }
 
@@ -306,7 +306,7 @@ final class SafeguardsTest extends TieredCluster {
                     .contains("warning: the cutover marker will not last", "retention.ms=604800000", "Set both to -1");
         }
         assertThat(CutoverMarker.count(
-                        shell.brokers, shell.brokers.metadataTopic().orElseThrow()))
+                        shell.brokers, shell.brokers.metadataTopic().describe().orElseThrow()))
                 .isEqualTo(3);
     }
 

@@ -251,8 +251,9 @@ final class RecoveryTest extends TieredCluster {
     @Test
     void theCutoverMarkerVouchesForBrokersThatHideTheirSettings() {
         upload(segment(0, 99));
-        shell.brokers.createMetadataTopic(3, (short) 1);
-        CutoverMarker.put(shell.brokers, shell.brokers.metadataTopic().orElseThrow(), () -> {});
+        shell.brokers.metadataTopic().create(3, (short) 1);
+        CutoverMarker.put(
+                shell.brokers, shell.brokers.metadataTopic().describe().orElseThrow(), () -> {});
 
         assertThat(repair("").terminal()).contains("would repair 1");
     }

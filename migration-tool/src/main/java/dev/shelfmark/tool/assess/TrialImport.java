@@ -94,9 +94,9 @@ public final class TrialImport implements AutoCloseable {
         this.run = new Migration(kafka, scratch, scratch.administration(), new MigrationOptions(), progress, context);
         this.decoder = new EventDecoder(this::skip, observer);
         this.deleted = deleted;
-        run.state.register();
+        run.state().register();
         // The checks compare a catalogue with the brokers' logs only if the catalogue is the source of truth.
-        run.state.move(ClusterState.READY, "a copy in memory");
+        run.state().move(ClusterState.READY, "a copy in memory");
     }
 
     private boolean skip(MetadataRecord record) {
@@ -110,7 +110,7 @@ public final class TrialImport implements AutoCloseable {
     }
 
     private CommandException alreadyMigrated() {
-        return CommandException.refused("cluster " + run.clusterId
+        return CommandException.refused("cluster " + run.clusterId()
                 + " has already been migrated, or began with Shelfmark, so " + MetadataTopic.NAME
                 + " is out of date. Give 'shelfmark monitor', 'check', 'explain' or 'topics' the database with"
                 + " --config, so that they read the catalogue instead");
@@ -124,7 +124,7 @@ public final class TrialImport implements AutoCloseable {
      *     the layout
      */
     public List<Obstacle> checkLayout(ClusterLayout layout) {
-        List<Obstacle> found = new KafkaRules(layout, Goal.CUTOVER, run.options)
+        List<Obstacle> found = new KafkaRules(layout, Goal.CUTOVER, run.options())
                 .evaluate().stream()
                         .filter(each ->
                                 each.kind() != Obstacle.Kind.NO_WRITE_ACL && each.kind() != Obstacle.Kind.NO_DELETE_ACL)
@@ -148,7 +148,7 @@ public final class TrialImport implements AutoCloseable {
                 layout.metadataTopic().stream().toList(),
                 layout.metadataTopicPresence(),
                 layout.seesAllTopics()));
-        if (run.topic.countMarkers() > 0) {
+        if (run.topic().countMarkers() > 0) {
             throw alreadyMigrated();
         }
     }
@@ -160,13 +160,13 @@ public final class TrialImport implements AutoCloseable {
      * @param afterEach runs after each metadata partition, while nothing is being written to the store
      */
     public void importHistory(Runnable afterEach) {
-        MetadataTopic topic = run.topic.describe();
-        run.progress.startBar(topic.records(), announcement(topic));
+        MetadataTopic topic = run.topic().describe();
+        run.progress().startBar(topic.records(), announcement(topic));
         for (Offsets offsets : topic.partitions()) {
-            importPartition(topic, offsets, run.progress::advance);
+            importPartition(topic, offsets, run.progress()::advance);
             afterEach.run();
         }
-        run.progress.end();
+        run.progress().end();
         imported = topic;
     }
 
@@ -186,7 +186,7 @@ public final class TrialImport implements AutoCloseable {
      */
     public boolean refresh() {
         MetadataTopic before = Objects.requireNonNull(imported);
-        MetadataTopic now = run.topic.describe();
+        MetadataTopic now = run.topic().describe();
         Map<Integer, Long> ends = now.ends();
         if (!now.id().equals(before.id())
                 || now.removed() != before.removed()
@@ -202,7 +202,7 @@ public final class TrialImport implements AutoCloseable {
 
     private MetadataReader reader() {
         if (reader == null) {
-            reader = run.kafka.reader();
+            reader = run.kafka().metadataTopic().reader();
         }
         return reader;
     }
@@ -229,14 +229,14 @@ public final class TrialImport implements AutoCloseable {
         while (start < offsets.end()) {
             MetadataTopic rest = new MetadataTopic(
                     topic.id(), List.of(new Offsets(offsets.partition(), start, offsets.end())), topic.settings());
-            try (BulkLoader loader = run.state.claim()) {
+            try (BulkLoader loader = run.state().claim()) {
                 new TopicImport(run.forImport(), loader, rest, decoder, skipped, TopicImport.Limits.DEFAULT)
                         .run(reader(), progress, deleted);
                 return;
             } catch (CommandException e) {
                 e.rethrowUnlessCausedBy(OffsetOutOfRangeException.class);
                 long failedStart = start;
-                start = run.topic.describe().partitions().stream()
+                start = run.topic().describe().partitions().stream()
                         .filter(now -> now.partition() == offsets.partition() && now.start() > failedStart)
                         .findAny()
                         .orElseThrow(() -> e)
@@ -253,10 +253,10 @@ public final class TrialImport implements AutoCloseable {
      */
     public void examineBeginning() {
         if (Objects.requireNonNull(imported).removed() > 0) {
-            ClusterLayout layout = run.kafka.layout();
+            ClusterLayout layout = run.kafka().layout();
             mayLackOldSegments = !layout.seesAllTopics()
-                    || !run.kafka.leaderlessTieredPartitions().isEmpty()
-                    || KafkaRules.oldBrokers(run.kafka, layout).isPresent()
+                    || !run.kafka().leaderlessTieredPartitions().isEmpty()
+                    || KafkaRules.oldBrokers(run.kafka(), layout).isPresent()
                     || !missingOffsets(Gap::beginsLog).isEmpty();
         }
     }
@@ -308,13 +308,13 @@ public final class TrialImport implements AutoCloseable {
     }
 
     private List<Obstacle> missingOffsets(Predicate<Gap> counts) {
-        Set<TopicIdPartition> leaderless = run.kafka.leaderlessTieredPartitions();
-        TolerantLeaders leaders = new TolerantLeaders(run.kafka);
+        Set<TopicIdPartition> leaderless = run.kafka().leaderlessTieredPartitions();
+        TolerantLeaders leaders = new TolerantLeaders(run.kafka());
         List<Gap> gaps = MissingOffsets.find(run, this::catchUp, leaders).stream()
                 .filter(counts)
                 .toList();
         // A migration also needs the ends of the logs that have no gap. A deleted topic gives no answers either.
-        Set<TopicPartition> existing = Sets.difference(run.kafka.tieredPartitions(), leaderless).stream()
+        Set<TopicPartition> existing = Sets.difference(run.kafka().tieredPartitions(), leaderless).stream()
                 .map(TopicIdPartition::topicPartition)
                 .collect(Collectors.toSet());
         leaders.ranges(existing);

@@ -77,8 +77,8 @@ final class Cutover implements Switchover.Work {
         if (!CutoverMarker.is(unreadable)) {
             return positionsToSkip.contains(unreadable.partition() + ":" + unreadable.offset());
         }
-        if (run.state.record().state() != ClusterState.DRAINING_TO_READY) {
-            run.topic.outdated(run.recovery()).stopIfError();
+        if (run.state().record().state() != ClusterState.DRAINING_TO_READY) {
+            run.topic().outdated(run.recovery()).stopIfError();
         }
         isMarked = true;
         return true;
@@ -89,13 +89,13 @@ final class Cutover implements Switchover.Work {
      * limit.
      */
     void prepare() {
-        try (BulkLoader loader = run.state.claim()) {
-            MetadataTopic imported = run.topic.describe();
+        try (BulkLoader loader = run.state().claim()) {
+            MetadataTopic imported = run.topic().describe();
             prepareImport(loader, imported).runWithProgressBar();
-            skipped.summary().forEach(line -> run.progress.note(line));
+            skipped.summary().forEach(line -> run.progress().note(line));
             verify(loader, imported);
         }
-        hidden.find().ifPresent(warning -> run.progress.warning(warning.text()));
+        hidden.find().ifPresent(warning -> run.progress().warning(warning.text()));
         catchUp();
         new UntieredTopics(run).warnBeforeCutover();
     }
@@ -117,18 +117,19 @@ final class Cutover implements Switchover.Work {
     public void finish() {
         if (resumed) {
             // This run has skipped the preflight. A failure here can still end the pause, unlike one in commit().
-            run.topic.requireProducer();
+            run.topic().requireProducer();
             requireNoMissingOffsets();
         }
-        try (BulkLoader loader = run.state.claim()) {
+        try (BulkLoader loader = run.state().claim()) {
             // After the marker, stopping would help nobody, and would keep this cluster's uploads paused.
             MetadataTopic imported =
                     reversible() ? unknownUploads.requireNoneIn(() -> catchUp(loader)) : catchUp(loader);
-            if (verifying.multipliedBy(2).compareTo(run.options.deadline()) < 0) {
+            if (verifying.multipliedBy(2).compareTo(run.options().deadline()) < 0) {
                 verify(loader, imported);
             } else {
-                run.progress.note("the last records will be imported but not compared, because a comparison takes "
-                        + verifying.toSeconds() + " s, which is more than half of --deadline");
+                run.progress()
+                        .note("the last records will be imported but not compared, because a comparison takes "
+                                + verifying.toSeconds() + " s, which is more than half of --deadline");
             }
         }
     }
@@ -143,13 +144,13 @@ final class Cutover implements Switchover.Work {
         boolean before = isMarked;
         isMarked = true;
         try {
-            run.topic.putMarkers();
+            run.topic().putMarkers();
         } catch (CommandException e) {
             // Only a denied write proves that no partition has the marker.
             isMarked = before || !(e.getCause() instanceof AuthorizationException);
             throw e;
         }
-        run.progress.line(CutoverMarker.IN_PLACE);
+        run.progress().line(CutoverMarker.IN_PLACE);
         // Kafka's own manager acknowledges a write only after reading it back, and it cannot read past the marker.
         // So this import finds every acknowledged write, even from a broker that the controller did not list.
         MetadataTopic imported = importNewRecords();
@@ -170,9 +171,9 @@ final class Cutover implements Switchover.Work {
      * revision, and the final move to {@code ready} fails.
      */
     private void requireDurable(MetadataTopic imported) {
-        run.state.move(ClusterState.DRAINING_TO_READY, "shelfmark migrate: the topic is marked and imported");
+        run.state().move(ClusterState.DRAINING_TO_READY, "shelfmark migrate: the topic is marked and imported");
         Map<Integer, Long> reached =
-                Maps.transformValues(run.administration.importPositions(run.clusterId), ImportPosition::nextOffset);
+                Maps.transformValues(run.administration().importPositions(run.clusterId()), ImportPosition::nextOffset);
         if (imported.from(reached).records() > 0) {
             throw CommandException.refused("the database has lost part of the import, for example in a failover");
         }
@@ -180,7 +181,7 @@ final class Cutover implements Switchover.Work {
 
     @Override
     public boolean reversible() {
-        return !isMarked && !(resumed && run.topic.countMarkers() > 0);
+        return !isMarked && !(resumed && run.topic().countMarkers() > 0);
     }
 
     /** Also looks for missing offsets again, because somebody may have turned a topic's tiering off and on meanwhile. */
@@ -192,18 +193,18 @@ final class Cutover implements Switchover.Work {
 
     private void requireNoMissingOffsets() {
         MissingOffsets.beforeMigration(run, this::importNewRecords, bucket)
-                .ifPresent(missing -> missing.stopOrWarn(run.progress));
+                .ifPresent(missing -> missing.stopOrWarn(run.progress()));
     }
 
     private MetadataTopic importNewRecords() {
-        try (BulkLoader loader = run.state.claim()) {
+        try (BulkLoader loader = run.state().claim()) {
             return catchUp(loader);
         }
     }
 
     /** Imports up to the topic's current end offsets, and returns the topic's description with these offsets. */
     private MetadataTopic catchUp(BulkLoader loader) {
-        MetadataTopic topic = run.topic.describe();
+        MetadataTopic topic = run.topic().describe();
         prepareImport(loader, topic).run();
         return topic;
     }
@@ -242,12 +243,13 @@ final class Cutover implements Switchover.Work {
             }
         });
         if (positions.isEmpty() && topic.removed() > 0) {
-            run.progress.warning("the first " + topic.removed()
-                    + " records of the topic were deleted. That is harmless if 'shelfmark rollback' deleted them, because"
-                    + " it writes every segment again. Otherwise Kafka may have forgotten some segments and moved the log start"
-                    + " offset past them. After the migration, 'shelfmark check' with the bucket reports their objects as"
-                    + " POSSIBLE_LAST_COPY. This command finds only the missing segments above the log start offset, in"
-                    + " topics that this login may describe");
+            run.progress()
+                    .warning("the first " + topic.removed()
+                            + " records of the topic were deleted. That is harmless if 'shelfmark rollback' deleted them, because"
+                            + " it writes every segment again. Otherwise Kafka may have forgotten some segments and moved the log start"
+                            + " offset past them. After the migration, 'shelfmark check' with the bucket reports their objects as"
+                            + " POSSIBLE_LAST_COPY. This command finds only the missing segments above the log start offset, in"
+                            + " topics that this login may describe");
         }
     }
 
@@ -256,17 +258,17 @@ final class Cutover implements Switchover.Work {
      * catalogue in the meantime.
      */
     private void verify(BulkLoader loader, MetadataTopic imported) {
-        run.progress.line("comparing the catalogue with Kafka's own cache");
+        run.progress().line("comparing the catalogue with Kafka's own cache");
         long began = System.nanoTime();
         Verification verification = new Verification(run, decoder, () -> {
-            run.cancellation.check();
+            run.cancellation().check();
             if (renewal.passed()) {
                 TopicImport.require(loader.renew());
                 renewal = Deadline.in(RENEWAL);
             }
         });
         verification.compareAll(imported);
-        run.progress.line("verified: " + verification.result(START_AGAIN));
+        run.progress().line("verified: " + verification.result(START_AGAIN));
         verifying = Duration.ofNanos(System.nanoTime() - began);
     }
 }

@@ -137,10 +137,11 @@ public final class MigrateCommand extends ToolCommand {
             boolean hasSchema = target().schemaAdministration().schema().current() > 0;
             Migration run = newRun(kafka);
             List<BrokerFile> brokerFiles = readBrokerFiles(run);
-            Path standard = Path.of("shelfmark-skipped-" + run.clusterId.replaceAll("[^A-Za-z0-9_-]", "_") + ".jsonl");
+            Path standard =
+                    Path.of("shelfmark-skipped-" + run.clusterId().replaceAll("[^A-Za-z0-9_-]", "_") + ".jsonl");
             SkippedEvents skipped = new SkippedEvents(skippedEvents != null ? skippedEvents : standard);
             begin(run, hasSchema);
-            if (run.state.record().state() == ClusterState.IMPORTING) {
+            if (run.state().record().state() == ClusterState.IMPORTING) {
                 requireUsable(run, brokerFiles);
             }
             migrate(run, new Cutover(run, skipped, positionsToSkip, unknownTopics, this::openBucket));
@@ -164,7 +165,7 @@ public final class MigrateCommand extends ToolCommand {
         }
         Manifests file = Manifests.read(path);
         return BrokerFile.ofResource(
-                file, KafkaResource.read(options.strimzi, context().environment(), run.clusterId, file.apiVersion()));
+                file, KafkaResource.read(options.strimzi, context().environment(), run.clusterId(), file.apiVersion()));
     }
 
     private List<Obstacle> findObstacles(Migration run, List<BrokerFile> brokerFiles) {
@@ -172,7 +173,7 @@ public final class MigrateCommand extends ToolCommand {
         // For another cluster's brokers, WRONG_STATE is the only obstacle, even if their topic cannot be read.
         boolean mayRead = found.stream()
                 .noneMatch(each -> each.kind() == Obstacle.Kind.WRONG_STATE || Preflight.preventsReading(each));
-        if (mayRead && run.kafka.hasMetadataTopic()) {
+        if (mayRead && run.kafka().metadataTopic().exists()) {
             HiddenTopics.search(run).ifPresent(found::add);
         }
         if (mayRead && !importOnly) {
@@ -183,9 +184,9 @@ public final class MigrateCommand extends ToolCommand {
         if (storeAnswers) {
             Preflight.checkLogin(run, roles.given()).ifPresent(found::add);
             if (roles.given()) {
-                run.administration.pendingRoles().forEach(step -> progress().line("pending: " + step));
+                run.administration().pendingRoles().forEach(step -> progress().line("pending: " + step));
             }
-            run.administration.pendingGrants().forEach(grant -> progress().line("pending: " + grant));
+            run.administration().pendingGrants().forEach(grant -> progress().line("pending: " + grant));
         }
         // With --create-roles, the broker's role may not exist yet, so only the real run can test its login.
         brokerFiles.forEach(file -> found.addAll(BrokerFileCheck.check(run, file, storeAnswers && !roles.given())));
@@ -238,11 +239,11 @@ public final class MigrateCommand extends ToolCommand {
     }
 
     private void migrate(Migration run, Cutover work) {
-        ClusterState state = run.state.record().state();
+        ClusterState state = run.state().record().state();
         ReplicaGuard replicas = ReplicaGuard.ofImportedTopics(run, unknownTopics);
         if (importOnly) {
             if (state != ClusterState.IMPORTING) {
-                throw run.state.wrongState();
+                throw run.state().wrongState();
             }
             work.prepare();
             if (options.strimzi != null) {
@@ -270,14 +271,14 @@ public final class MigrateCommand extends ToolCommand {
             }
             case DRAINING_TO_READY -> {
                 if (options.prepareOnly) {
-                    throw run.state.wrongState();
+                    throw run.state().wrongState();
                 }
-                progress().line(StateChanges.describe(run.state.record()) + ": continuing that cutover");
+                progress().line(StateChanges.describe(run.state().record()) + ": continuing that cutover");
                 work.resume();
                 switchover.move(work);
             }
             case READY -> {
-                run.state.restoreLongLease(ROLLBACK_ABANDONED);
+                run.state().restoreLongLease(ROLLBACK_ABANDONED);
                 // Check the brokers first. If they are still using the topic, the cluster's record is outdated, and
                 // writing a cutover marker would break their tiered storage.
                 switchover.confirmAgain();
@@ -288,12 +289,12 @@ public final class MigrateCommand extends ToolCommand {
                                 "run 'shelfmark check', because this run has not looked for missing or endangered records");
                 return;
             }
-            default -> throw run.state.wrongState();
+            default -> throw run.state().wrongState();
         }
         switchover.confirm();
         MissingOffsets.requireNoneAfterCutover(run);
         progress().line("done: the migration is complete, and the brokers do not need another restart");
-        if (run.acceptedLoss.count() > 0) {
+        if (run.acceptedLoss().count() > 0) {
             progress().next(GivenUpGaps.HOW_TO_RECORD);
         }
         if (!work.untieredTopics().isEmpty()) {
@@ -308,14 +309,14 @@ public final class MigrateCommand extends ToolCommand {
      * not begun yet.
      */
     private void begin(Migration run, boolean hasSchema) {
-        Optional<ClusterState> stored = hasSchema ? run.state.stored() : Optional.empty();
+        Optional<ClusterState> stored = hasSchema ? run.state().stored() : Optional.empty();
         if (hasSchema) {
             target().warnOfRefusals();
         }
         if (stored.equals(Optional.of(ClusterState.DRAINING_TO_READY))) {
             // An earlier cutover was interrupted, and uploads stay paused until we finish or abandon it. So we skip the
             // other checks, which could only prolong the pause.
-            run.cancellation.endIn(options.deadline());
+            run.cancellation().endIn(options.deadline());
             Preflight.requireUsableStore(run);
             Preflight.requireOwnTopic(run);
             return;
@@ -324,19 +325,19 @@ public final class MigrateCommand extends ToolCommand {
             abandonRollbackBesideSecondCluster(run);
         }
         Preflight.require(run, Preflight.check(run, goal()));
-        roles.createIfAsked(run.administration, progress()::line);
+        roles.createIfAsked(run.administration(), progress()::line);
         // Run this even if the schema exists, because a killed run may have left it without its grants.
-        run.administration.migrate().forEach(step -> progress().line("done: " + step));
-        if (run.administration.cluster(run.clusterId).isEmpty()) {
-            run.state.register();
+        run.administration().migrate().forEach(step -> progress().line("done: " + step));
+        if (run.administration().cluster(run.clusterId()).isEmpty()) {
+            run.state().register();
         } else if (run.registeredByMistake()) {
             MistakenInit.undo(run);
-        } else if (run.state.record().state() == ClusterState.BRIDGED) {
-            run.state.move(ClusterState.IMPORTING, "shelfmark migrate");
+        } else if (run.state().record().state() == ClusterState.BRIDGED) {
+            run.state().move(ClusterState.IMPORTING, "shelfmark migrate");
         }
         // Print the broker settings only if the operator still needs them. With --broker-config they are already in the
         // broker's file, and with --strimzi they come from add-to-kafka.yaml.
-        if (run.state.record().state() == ClusterState.IMPORTING
+        if (run.state().record().state() == ClusterState.IMPORTING
                 && brokerConfigs.isEmpty()
                 && options.strimzi == null
                 && !brokersRunThePlugin(run)) {
@@ -349,11 +350,11 @@ public final class MigrateCommand extends ToolCommand {
 
     /** A second cluster stops this command, but must not leave the brokers on the short lease of an interrupted rollback. */
     private void abandonRollbackBesideSecondCluster(Migration run) {
-        if (run.state.record().preparingRollback()
+        if (run.state().record().preparingRollback()
                 && Preflight.secondCluster(run).isPresent()) {
             Preflight.requireUsableStore(run);
-            run.state.restoreLongLease(ROLLBACK_ABANDONED);
-            run.identity.requireNoSecondCluster(context().now());
+            run.state().restoreLongLease(ROLLBACK_ABANDONED);
+            run.identity().requireNoSecondCluster(context().now());
         }
     }
 
@@ -364,10 +365,10 @@ public final class MigrateCommand extends ToolCommand {
     }
 
     private void checkMarker(Migration run) {
-        run.topic.createIfAsked(run.options);
-        if (run.topic.countMarkers() < run.topic.describe().partitions().size()) {
-            run.state.move(ClusterState.READY, "shelfmark migrate: marking the topic as out of date");
-            run.topic.putMarkers();
+        run.topic().createIfAsked(run.options());
+        if (run.topic().countMarkers() < run.topic().describe().partitions().size()) {
+            run.state().move(ClusterState.READY, "shelfmark migrate: marking the topic as out of date");
+            run.topic().putMarkers();
         }
         progress().line(CutoverMarker.IN_PLACE);
     }

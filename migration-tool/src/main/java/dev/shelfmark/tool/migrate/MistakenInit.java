@@ -29,10 +29,13 @@ final class MistakenInit {
      * It is safe to repeat this after an interruption.
      */
     static void undo(Migration run) {
-        run.state.move(
-                ClusterState.RECOVERING, CatalogueCondition.REGISTERED_AS_NEW, "shelfmark migrate: undoing 'init'");
-        List<Integer> active = run.cancellation.poll(
-                Deadline.in(run.options.deadline()), () -> brokersNotYetPaused(run), List::isEmpty);
+        run.state()
+                .move(
+                        ClusterState.RECOVERING,
+                        CatalogueCondition.REGISTERED_AS_NEW,
+                        "shelfmark migrate: undoing 'init'");
+        List<Integer> active = run.cancellation()
+                .poll(Deadline.in(run.options().deadline()), () -> brokersNotYetPaused(run), List::isEmpty);
         if (!active.isEmpty()) {
             throw CommandException.refused("broker " + Obstacles.some(active)
                     + " may still write to the catalogue, so tiered storage remains paused. Start the broker"
@@ -44,7 +47,7 @@ final class MistakenInit {
                     "a broker has written to the catalogue in the meantime, so an import is no longer"
                             + " possible and tiered storage remains paused. To recover, " + run.recovery());
         }
-        run.state.move(ClusterState.IMPORTING, "shelfmark migrate");
+        run.state().move(ClusterState.IMPORTING, "shelfmark migrate");
     }
 
     /**
@@ -53,16 +56,16 @@ final class MistakenInit {
      * that registers later is no danger, because it reads the cluster's record again before it uses the catalogue.
      */
     private static List<Integer> brokersNotYetPaused(Migration run) {
-        Set<Integer> paused = run.administration.heartbeats(run.clusterId).stream()
+        Set<Integer> paused = run.administration().heartbeats(run.clusterId()).stream()
                 .filter(beat ->
-                        beat.acknowledgedRevision() == run.state.record().revision())
+                        beat.acknowledgedRevision() == run.state().record().revision())
                 .map(BrokerHeartbeat::brokerId)
                 .collect(Collectors.toSet());
-        return run.administration.coordination(run.clusterId).stream()
+        return run.administration().coordination(run.clusterId()).stream()
                 .flatMap(coordination -> coordination.brokers().stream())
                 .filter(broker -> broker.registration().state() != BrokerRegistration.State.NONE)
                 .map(BrokerRecord::brokerId)
-                .filter(id -> !paused.contains(id) && !run.options.absent.contains(id))
+                .filter(id -> !paused.contains(id) && !run.options().absent.contains(id))
                 .toList();
     }
 }

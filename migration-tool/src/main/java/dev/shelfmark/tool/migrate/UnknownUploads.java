@@ -61,7 +61,7 @@ final class UnknownUploads {
         MetadataTopic imported = catchUp.get();
         Set<String> names = find();
         if (!names.isEmpty()) {
-            run.cancellation.pause(FOR_A_DELETION_TO_BEGIN);
+            run.cancellation().pause(FOR_A_DELETION_TO_BEGIN);
             imported = catchUp.get();
             names = find();
         }
@@ -87,12 +87,15 @@ final class UnknownUploads {
     private Set<String> find() {
         Map<Uuid, String> uploading = withRecentUploads(unknownPartitions());
         // A topic may have been created since we listed them.
-        return uploading.isEmpty() ? Set.of() : run.kafka.namesOf(uploading, presence -> presence != Presence.PRESENT);
+        return uploading.isEmpty()
+                ? Set.of()
+                : run.kafka().namesOf(uploading, presence -> presence != Presence.PRESENT);
     }
 
     private List<ListedPartition> unknownPartitions() {
-        Set<Uuid> known = run.kafka.topics().keySet();
-        return Streams.stream(run.store.listing().partitions(run.clusterId).beforeEachPage(run.cancellation::check))
+        Set<Uuid> known = run.kafka().topics().keySet();
+        return Streams.stream(
+                        run.store().listing().partitions(run.clusterId()).beforeEachPage(run.cancellation()::check))
                 .filter(partition -> partition.liveSegments() > 1
                         && !known.contains(KafkaMapping.uuid(partition.key().topicId()))
                         && !accepted.contains(partition.topicName()))
@@ -101,10 +104,10 @@ final class UnknownUploads {
 
     /** Lets the store search, because deleted topics may have left many segments, and uploads are paused meanwhile. */
     private Map<Uuid, String> withRecentUploads(List<ListedPartition> partitions) {
-        long sinceMs = run.context.now().minus(RECENTLY).toEpochMilli();
+        long sinceMs = run.now().minus(RECENTLY).toEpochMilli();
         SegmentCriteria recent = new SegmentCriteria(
                 Set.of(SegmentState.COPY_SEGMENT_FINISHED), sinceMs, Long.MAX_VALUE, Long.MAX_VALUE, Long.MIN_VALUE);
-        Iterator<Pages<SegmentRecord>> uploads = new PartitionScan(run.store.listing(), run.cancellation::check)
+        Iterator<Pages<SegmentRecord>> uploads = new PartitionScan(run.store().listing(), run.cancellation()::check)
                 .search(
                         partitions.stream().map(ListedPartition::key).toList(),
                         Kept.LIVE,
@@ -121,7 +124,7 @@ final class UnknownUploads {
     }
 
     private boolean hasSeveralUploads(ListedPartition partition) {
-        return Streams.stream(run.store.listing().segments(partition.key(), Kept.LIVE))
+        return Streams.stream(run.store().listing().segments(partition.key(), Kept.LIVE))
                 .filter(SegmentRecord::finished)
                 .skip(1)
                 .findAny()

@@ -62,24 +62,24 @@ final class CopyRetirement {
     }
 
     private void findIntactSegments(BucketOptions options) {
-        run.progress.line("looking in the bucket at the segments that overlap");
+        run.progress().line("looking in the bucket at the segments that overlap");
         try (Bucket bucket = options.open();
-                Workers requests = new Workers(REQUESTS, REQUESTS, run.context.stopped())) {
+                Workers requests = new Workers(REQUESTS, REQUESTS, run.context().stopped())) {
             for (Overlap overlap : overlaps) {
                 for (SegmentRecord row : overlap.segments()) {
                     requests.start(() -> isIntact(bucket, overlap.partition(), row), is -> {
                         if (is) {
                             intact.add(row.segmentId());
                         }
-                        run.progress.showStatus(() -> Formats.count(intact.size(), "intact segment"));
+                        run.progress().showStatus(() -> Formats.count(intact.size(), "intact segment"));
                     });
                 }
             }
             requests.finish();
         } catch (CommandException e) {
             // The way back must not depend on the bucket. Copies that stay are judged like all others.
-            run.cancellation.check();
-            run.progress.warning("the bucket cannot show which second copies may be retired: " + e.getMessage());
+            run.cancellation().check();
+            run.progress().warning("the bucket cannot show which second copies may be retired: " + e.getMessage());
         }
     }
 
@@ -114,13 +114,13 @@ final class CopyRetirement {
     }
 
     void printPlan() {
-        describe(this::dispensable).ifPresent(rows -> run.progress.line("would retire " + rows));
+        describe(this::dispensable).ifPresent(rows -> run.progress().line("would retire " + rows));
     }
 
     /** Returns whether any row was retired. */
     boolean apply() {
         Optional<String> retired = describe(this::retire);
-        retired.ifPresent(rows -> run.progress.line("retired " + rows));
+        retired.ifPresent(rows -> run.progress().line("retired " + rows));
         return retired.isPresent();
     }
 
@@ -143,20 +143,21 @@ final class CopyRetirement {
         PartitionKey key = run.key(overlap.partition());
         List<SegmentRecord> retired = new ArrayList<>();
         for (int conflicts = 0; conflicts < MOST_CONFLICTS; ) {
-            run.cancellation.check();
+            run.cancellation().check();
             Map<UUID, SegmentRecord> rows = new HashMap<>();
-            PartitionSummary summary = run.store.read(key, new Selection.All(), row -> rows.put(row.segmentId(), row));
+            PartitionSummary summary =
+                    run.store().read(key, new Selection.All(), row -> rows.put(row.segmentId(), row));
             List<SegmentRecord> batch =
                     dispensable(overlap.keeping(row -> row.equals(rows.get(row.segmentId())))).stream()
-                            .limit(run.store.maxSegmentsPerCommit())
+                            .limit(run.store().maxSegmentsPerCommit())
                             .toList();
             if (batch.isEmpty() || DeletionMark.isOn(summary)) {
                 return retired;
             }
             PartitionUpdate update = new PartitionUpdate(summary, rows::get);
             batch.forEach(row -> retire(row, overlap.partition().topic(), update));
-            run.state.requireUnchangedRecord();
-            if (run.store.commit(key, update.commit().orElseThrow().stamped(ThreadLocalRandom.current()))
+            run.state().requireUnchangedRecord();
+            if (run.store().commit(key, update.commit().orElseThrow().stamped(ThreadLocalRandom.current()))
                     instanceof CommitResult.Committed) {
                 retired.addAll(batch);
             } else {
@@ -169,7 +170,7 @@ final class CopyRetirement {
 
     /** As the author, we record {@code repair}, so that a repair brings the row back if its records are ever needed. */
     private void retire(SegmentRecord row, String topic, PartitionUpdate update) {
-        long now = run.context.now().toEpochMilli();
+        long now = run.now().toEpochMilli();
         for (SegmentState state : List.of(SegmentState.DELETE_SEGMENT_STARTED, SegmentState.DELETE_SEGMENT_FINISHED)) {
             update.apply(
                     topic,

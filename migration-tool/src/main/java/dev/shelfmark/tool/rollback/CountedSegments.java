@@ -30,14 +30,14 @@ final class CountedSegments {
     CountedSegments(Migration run, CatalogueStore store) {
         this.run = run;
         this.store = store;
-        this.countsDeletions = !run.kafka.runKafka4();
+        this.countsDeletions = !run.kafka().runKafka4();
     }
 
     /** Returns the partitions that have live segments, under the names that the brokers give their topics. */
     List<TopicIdPartition> partitions(Map<Uuid, TopicInfo> topics) {
         List<TopicIdPartition> partitions = new ArrayList<>();
         for (ListedPartition listed :
-                store.listing().partitions(run.clusterId).beforeEachPage(run.cancellation::check)) {
+                store.listing().partitions(run.clusterId()).beforeEachPage(run.cancellation()::check)) {
             if (listed.liveSegments() > 0) {
                 partitions.add(named(listed, topics));
             }
@@ -53,8 +53,8 @@ final class CountedSegments {
     }
 
     void readEach(List<TopicIdPartition> partitions, BiConsumer<TopicIdPartition, List<SegmentRecord>> each) {
-        new PartitionSets(store, run.cancellation::check)
-                .readEach(run.clusterId, partitions, (partition, index) -> each.accept(partition, in(index)));
+        new PartitionSets(store, run.cancellation()::check)
+                .readEach(run.clusterId(), partitions, (partition, index) -> each.accept(partition, in(index)));
     }
 
     List<SegmentRecord> in(PartitionIndex index) {

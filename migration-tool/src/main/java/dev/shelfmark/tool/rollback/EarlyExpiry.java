@@ -58,8 +58,8 @@ final class EarlyExpiry {
                 .filter(overlap -> overlap.bytesOfSecondCopies() > 0
                         && isLimited(topics.get(overlap.partition().topicId())))
                 .collect(ImmutableMap.toImmutableMap(Overlap::partition, overlap -> overlap));
-        Map<TopicIdPartition, PartitionLog> logs = Answer.onlyKnown(run.kafka.logs(
-                limited.keySet().stream().map(TopicIdPartition::topic).collect(Collectors.toSet())));
+        Map<TopicIdPartition, PartitionLog> logs = Answer.onlyKnown(run.kafka()
+                .logs(limited.keySet().stream().map(TopicIdPartition::topic).collect(Collectors.toSet())));
         Map<String, Excess> needs = new TreeMap<>();
         counted.readEach(List.copyOf(limited.keySet()), (partition, rows) -> {
             Overlap overlap = Objects.requireNonNull(limited.get(partition));
@@ -102,7 +102,7 @@ final class EarlyExpiry {
                         + (excess.isDue ? "delete the oldest records" : "keep that much less once the topic is full");
         String raise = (excess.isDue ? otherCure + ", or" : "Unless you have done so,")
                 + " raise the limit until today's segments have expired. " + TopicRules.MANAGED_TOPICS
-                + ":\nkafka-configs.sh " + run.options.brokers.forKafkasTools() + " --alter --topic "
+                + ":\nkafka-configs.sh " + run.options().brokers.forKafkasTools() + " --alter --topic "
                 + excess.partition.topic() + " --add-config retention.bytes=" + excess.limit;
         Obstacle loss = Obstacle.error(Obstacle.Kind.SECOND_COPIES, problem, List.of(raise));
         return excess.isDue ? loss : loss.asWarning();

@@ -33,17 +33,17 @@ final class GapGuard {
 
     /** Fails if a group has yet to pass one of the catalogue's gaps, which the preflight has found. */
     void requirePassed() {
-        requirePassed(run.acceptedLoss.gaps());
+        requirePassed(run.acceptedLoss().gaps());
     }
 
     /** Fails if a group has yet to pass a gap in the metadata topic. */
     void requirePassedIn(TopicCopy topic) {
         // The operator has accepted any partition without a leader, or the check of the replicas would have failed.
-        Set<TopicIdPartition> leaderless = run.kafka.leaderlessTieredPartitions();
-        Map<TopicIdPartition, TieredOffsets> tiered = run.kafka.tieredOffsets(each -> !leaderless.contains(each));
+        Set<TopicIdPartition> leaderless = run.kafka().leaderlessTieredPartitions();
+        Map<TopicIdPartition, TieredOffsets> tiered = run.kafka().tieredOffsets(each -> !leaderless.contains(each));
         // Catch up after asking, or a new upload would look like a gap.
         topic.catchUp();
-        requirePassed(CatalogueGaps.find(run.kafka, run.clusterId, topic.store(), tiered));
+        requirePassed(CatalogueGaps.find(run.kafka(), run.clusterId(), topic.store(), tiered));
     }
 
     /** Returns the refusal of {@link #requirePassed()}, for a dry run. */
@@ -64,11 +64,11 @@ final class GapGuard {
         if (gaps.isEmpty()) {
             return;
         }
-        boolean passesNow = run.state.record().state().sourceOfTruth() == SourceOfTruth.CATALOGUE
-                && Statuses.allPassGaps(run.readStatus(), run.kafka);
-        run.progress.line("Kafka's own manager takes no consumer past the gap in " + Gap.describe(gaps));
-        new GroupGuard(run.kafka.groups(), option, run.progress)
-                .check(CatalogueGaps.lostRanges(gaps, run.kafka).stream()
+        boolean passesNow = run.state().record().state().sourceOfTruth() == SourceOfTruth.CATALOGUE
+                && Statuses.allPassGaps(run.readStatus(), run.kafka());
+        run.progress().line("Kafka's own manager takes no consumer past the gap in " + Gap.describe(gaps));
+        new GroupGuard(run.kafka().groups(), option, run.progress())
+                .check(CatalogueGaps.lostRanges(gaps, run.kafka()).stream()
                         .map(range -> toBePassed(range, passesNow))
                         .toList());
     }

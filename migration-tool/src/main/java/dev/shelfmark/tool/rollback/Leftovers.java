@@ -46,23 +46,25 @@ final class Leftovers {
             List<Retired> retired = retiredRows();
             List<Retired> left = bucket.isEmpty() || retired.isEmpty() ? retired : withObjects(retired, bucket.get());
             if (!left.isEmpty()) {
-                run.progress.note("the bucket " + (bucket.isEmpty() ? "may still have" : "still has") + " objects of "
-                        + describe(left) + ", which Kafka will never delete. " + CURE);
+                run.progress()
+                        .note("the bucket " + (bucket.isEmpty() ? "may still have" : "still has") + " objects of "
+                                + describe(left) + ", which Kafka will never delete. " + CURE);
             }
         } catch (StoreException | CommandException e) {
-            run.cancellation.check();
-            run.progress.warning("cannot tell whether retired rows have left objects in the bucket: " + e.getMessage()
-                    + ". " + CURE);
+            run.cancellation().check();
+            run.progress()
+                    .warning("cannot tell whether retired rows have left objects in the bucket: " + e.getMessage()
+                            + ". " + CURE);
         }
     }
 
     private List<Retired> retiredRows() {
-        CatalogueListing listing = run.store.listing();
+        CatalogueListing listing = run.store().listing();
         Map<PartitionKey, String> topics = new LinkedHashMap<>();
-        listing.partitions(run.clusterId).forEach(partition -> topics.put(partition.key(), partition.topicName()));
+        listing.partitions(run.clusterId()).forEach(partition -> topics.put(partition.key(), partition.topicName()));
         List<Retired> retired = new ArrayList<>();
         topics.forEach((key, topic) -> {
-            for (SegmentRecord row : listing.segments(key, Kept.DELETED).beforeEachPage(run.cancellation::check)) {
+            for (SegmentRecord row : listing.segments(key, Kept.DELETED).beforeEachPage(run.cancellation()::check)) {
                 if (Actor.hasRetired(row)) {
                     retired.add(new Retired(key, topic, row));
                 }
@@ -74,7 +76,7 @@ final class Leftovers {
     private List<Retired> withObjects(List<Retired> retired, BucketOptions options) {
         List<Retired> left = new ArrayList<>();
         try (Bucket objects = options.open();
-                Workers requests = new Workers(REQUESTS, REQUESTS, run.context.stopped())) {
+                Workers requests = new Workers(REQUESTS, REQUESTS, run.context().stopped())) {
             for (Retired each : retired) {
                 SegmentName name = new SegmentName(
                         each.key().topicId(), each.key().partition(), each.row().segmentId());

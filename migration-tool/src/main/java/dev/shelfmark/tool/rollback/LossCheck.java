@@ -49,7 +49,7 @@ final class LossCheck {
 
     /** Reads the whole catalogue, and changes nothing. */
     Forecast beforeExport() {
-        return forecast(run.store, () -> {}, bucket, retirementAdvice());
+        return forecast(run.store(), () -> {}, bucket, retirementAdvice());
     }
 
     /** Judges a copy of the metadata topic, whose second copies only the plugin still hides from retention. */
@@ -61,9 +61,9 @@ final class LossCheck {
 
     private Forecast forecast(
             CatalogueStore store, Runnable catchUp, Optional<BucketOptions> objects, String otherCure) {
-        run.progress.line("looking for segments that would make Kafka's own manager lose records");
+        run.progress().line("looking for segments that would make Kafka's own manager lose records");
         CountedSegments counted = new CountedSegments(run, store);
-        Map<Uuid, TopicInfo> topics = run.kafka.topics();
+        Map<Uuid, TopicInfo> topics = run.kafka().topics();
         List<TopicIdPartition> all = counted.partitions(topics);
         List<TopicIdPartition> tiered =
                 all.stream().filter(each -> isTiered(each, topics)).toList();
@@ -73,7 +73,7 @@ final class LossCheck {
                 tiered.stream()
                         .filter(each -> EarlyExpiry.isLimited(topics.get(each.topicId())))
                         .toList());
-        EarlierLogs earlierLogs = new EarlierLogs(run.kafka, tiered);
+        EarlierLogs earlierLogs = new EarlierLogs(run.kafka(), tiered);
         OverlapSearch search = new OverlapSearch();
         counted.readEach(tiered, (partition, segments) -> {
             earlierLogs.add(partition, segments);
@@ -85,9 +85,9 @@ final class LossCheck {
         hiddenTopics(all, topics).ifPresent(found::add);
         earlierLogs.obstacle().ifPresent(found::add);
         // By default, that is four of Kafka's retention cycles.
-        revived.await(isAccepted ? Duration.ZERO : run.options.deadline().multipliedBy(2), catchUp)
+        revived.await(isAccepted ? Duration.ZERO : run.options().deadline().multipliedBy(2), catchUp)
                 .ifPresent(found::add);
-        List<Overlap> overlaps = search.finish(run.kafka);
+        List<Overlap> overlaps = search.finish(run.kafka());
         CopyRetirement retirement = new CopyRetirement(run, overlaps, objects);
         found.addAll(new EarlyExpiry(run, counted).find(overlaps, retirement.planned(), topics, otherCure));
         return new Forecast(found, retirement);
@@ -119,18 +119,18 @@ final class LossCheck {
      * with the uploads. The gaps and groups are, because the operator may have taken hours to confirm.
      */
     void requireSafeExport(OverlapSearch search, List<ReadHole> holes) {
-        Map<Uuid, TopicInfo> topics = run.kafka.topics();
-        List<Obstacle> found = new ArrayList<>(new EarlyExpiry(run, new CountedSegments(run, run.store))
-                .find(search.finish(run.kafka), Set.of(), topics, retirementAdvice()));
+        Map<Uuid, TopicInfo> topics = run.kafka().topics();
+        List<Obstacle> found = new ArrayList<>(new EarlyExpiry(run, new CountedSegments(run, run.store()))
+                .find(search.finish(run.kafka()), Set.of(), topics, retirementAdvice()));
         HiddenOffsets.find(
-                        run.kafka,
+                        run.kafka(),
                         holes.stream()
                                 .filter(hole -> isTiered(hole.partition(), topics))
                                 .toList(),
                         retirementAdvice() + ", or stay with the catalogue until these records have expired.")
                 .ifPresent(found::add);
         require(found);
-        gaps.requirePassed(MissingOffsets.find(run, () -> {}, run.kafka));
+        gaps.requirePassed(MissingOffsets.find(run, () -> {}, run.kafka()));
     }
 
     private String retirementAdvice() {
@@ -151,13 +151,13 @@ final class LossCheck {
         List<Obstacle> judged = found.stream().map(this::asObstacle).toList();
         judged.stream()
                 .filter(each -> !each.blocks() && told.add(each))
-                .forEach(each -> run.progress.warning(each.text()));
+                .forEach(each -> run.progress().warning(each.text()));
         List<Obstacle> losses = judged.stream().filter(Obstacle::blocks).toList();
         if (losses.isEmpty()) {
             return;
         }
-        run.progress.note("in an emergency, " + OPTION + " continues in spite of what follows");
+        run.progress().note("in an emergency, " + OPTION + " continues in spite of what follows");
         Obstacles.stopWithSteps(
-                losses, "Kafka's own manager would lose records, as the errors above explain", run.progress);
+                losses, "Kafka's own manager would lose records, as the errors above explain", run.progress());
     }
 }

@@ -37,8 +37,9 @@ final class RevivedRows {
     RevivedRows(Migration run, CountedSegments counted, List<TopicIdPartition> limited) {
         this.run = run;
         this.counted = counted;
-        this.logs = run.kafka.logRanges(
-                limited.stream().map(TopicIdPartition::topicPartition).collect(Collectors.toSet()));
+        this.logs = run.kafka()
+                .logRanges(
+                        limited.stream().map(TopicIdPartition::topicPartition).collect(Collectors.toSet()));
     }
 
     void add(TopicIdPartition partition, List<SegmentRecord> segments) {
@@ -59,11 +60,11 @@ final class RevivedRows {
     Optional<Obstacle> await(Duration patience, Runnable catchUp) {
         Deadline deadline = Deadline.in(patience);
         if (!expired.isEmpty() && !deadline.passed()) {
-            run.progress.line("waiting: brokers have yet to delete " + describe());
+            run.progress().line("waiting: brokers have yet to delete " + describe());
         }
         deadline.await(() -> {
             if (!expired.isEmpty()) {
-                run.cancellation.pause(BETWEEN_LOOKS);
+                run.cancellation().pause(BETWEEN_LOOKS);
                 catchUp.run();
                 counted.readEach(
                         List.copyOf(expired.keySet()),

@@ -78,8 +78,8 @@ public final class Rollback implements Switchover.Work {
 
     /** Exports the catalogue while the brokers keep changing it. Nothing is paused yet, so there is no time limit. */
     static Rollback prepare(Migration run, LossCheck losses) {
-        Rollback work = new Rollback(run, run.topic.putMarkers(), losses);
-        run.progress.line("writing the catalogue to the topic");
+        Rollback work = new Rollback(run, run.topic().putMarkers(), losses);
+        run.progress().line("writing the catalogue to the topic");
         work.exportAndCompare(work.verification());
         // The second export adds what brokers wrote during the first, and shows differences early.
         Verification verification = work.verification();
@@ -100,7 +100,7 @@ public final class Rollback implements Switchover.Work {
      */
     @Override
     public void postpone() {
-        run.topic.putMarkers();
+        run.topic().putMarkers();
     }
 
     @Override
@@ -121,13 +121,13 @@ public final class Rollback implements Switchover.Work {
 
     @Override
     public void commit() {
-        if (!run.topic.describe().ends().equals(compared)) {
+        if (!run.topic().describe().ends().equals(compared)) {
             throw CommandException.refused(
                     "someone has written to " + MetadataTopic.NAME + " since it was compared; run this again");
         }
         lifted = true;
-        run.state.requireUnchangedRecord();
-        run.kafka.deleteBefore(afterMarker);
+        run.state().requireUnchangedRecord();
+        run.kafka().metadataTopic().deleteBefore(afterMarker);
     }
 
     @Override
@@ -137,11 +137,11 @@ public final class Rollback implements Switchover.Work {
 
     private Verification verification() {
         EventDecoder decoder = new EventDecoder(unreadable -> {
-            run.state.requireUnchangedRecord();
+            run.state().requireUnchangedRecord();
             throw CommandException.refused("someone else has written to " + MetadataTopic.NAME + " (partition "
                     + unreadable.partition() + ", offset " + unreadable.offset() + "); run this again");
         });
-        return new Verification(run, decoder, run.cancellation::check);
+        return new Verification(run, decoder, run.cancellation()::check);
     }
 
     /**
@@ -152,11 +152,11 @@ public final class Rollback implements Switchover.Work {
      *     in the meantime
      */
     public boolean exportAndCompare(Verification verification) {
-        MetadataTopic topic = run.topic.describe().from(afterMarker);
+        MetadataTopic topic = run.topic().describe().from(afterMarker);
         compared = topic.ends();
-        Map<Uuid, TopicInfo> topics = run.kafka.topics();
+        Map<Uuid, TopicInfo> topics = run.kafka().topics();
         Map<Integer, List<TopicIdPartition>> partitions = new HashMap<>();
-        for (ListedPartition listed : run.store.listing().partitions(run.clusterId)) {
+        for (ListedPartition listed : run.store().listing().partitions(run.clusterId())) {
             if (listed.isMarked()) {
                 liftDeletionMark(listed);
             }
@@ -167,25 +167,27 @@ public final class Rollback implements Switchover.Work {
         }
         uncompared.clear();
         overlaps = new OverlapSearch();
-        CountedSegments counted = new CountedSegments(run, run.store);
-        PartitionSets sets = new PartitionSets(run.store, run.cancellation::check);
+        CountedSegments counted = new CountedSegments(run, run.store());
+        PartitionSets sets = new PartitionSets(run.store(), run.cancellation()::check);
         permitted = Deadline.in(Duration.ZERO);
-        run.kafka.write(writer -> verification.replay(topic, (caches, target) -> {
-            List<TopicIdPartition> changed =
-                    sets.readEach(run.clusterId, partitions.getOrDefault(target, List.of()), (partition, catalogue) -> {
-                        boolean exists = topics.containsKey(partition.topicId());
-                        if (LossCheck.isTiered(partition, topics)) {
-                            overlaps.add(partition, counted.in(catalogue));
-                        }
-                        write(
-                                writer,
-                                target,
-                                missing(partition, catalogue, exists, caches.remove(partition), verification));
-                    });
-            uncompared.addAll(changed);
-            // Flush now, because buffered records could otherwise be sent long after we last checked the state.
-            writer.flush();
-        }));
+        run.kafka()
+                .metadataTopic()
+                .write(writer -> verification.replay(topic, (caches, target) -> {
+                    List<TopicIdPartition> changed = sets.readEach(
+                            run.clusterId(), partitions.getOrDefault(target, List.of()), (partition, catalogue) -> {
+                                boolean exists = topics.containsKey(partition.topicId());
+                                if (LossCheck.isTiered(partition, topics)) {
+                                    overlaps.add(partition, counted.in(catalogue));
+                                }
+                                write(
+                                        writer,
+                                        target,
+                                        missing(partition, catalogue, exists, caches.remove(partition), verification));
+                            });
+                    uncompared.addAll(changed);
+                    // Flush now, because buffered records could otherwise be sent long after we last checked the state.
+                    writer.flush();
+                }));
         return uncompared.isEmpty();
     }
 
@@ -206,15 +208,16 @@ public final class Rollback implements Switchover.Work {
      */
     private void liftDeletionMark(ListedPartition partition) {
         try {
-            DeletionMarks.lift(run.store, partition.key(), run.cancellation::check);
+            DeletionMarks.lift(run.store(), partition.key(), run.cancellation()::check);
         } catch (StoreException.Unavailable e) {
-            if (run.state.record().state() == ClusterState.DRAINING_TO_BRIDGED) {
+            if (run.state().record().state() == ClusterState.DRAINING_TO_BRIDGED) {
                 throw e;
             }
             // Before the drain, a broker may be writing the same rows. It is safe to try again later, because an export
             // does not count as complete while the mark remains.
-            run.progress.line(
-                    "partition " + partition.key() + " is being deleted, and will be handled later: " + e.getMessage());
+            run.progress()
+                    .line("partition " + partition.key() + " is being deleted, and will be handled later: "
+                            + e.getMessage());
         }
     }
 
@@ -257,8 +260,8 @@ public final class Rollback implements Switchover.Work {
             // unfinished in the topic.
             if (permitted.passed() && (i == 0 || event instanceof RemoteLogSegmentMetadata)) {
                 permitted = Deadline.in(PERMISSION);
-                run.cancellation.check();
-                run.state.requireUnchangedRecord();
+                run.cancellation().check();
+                run.state().requireUnchangedRecord();
             }
             writer.accept(target, serde.serialize(event));
         }
@@ -273,19 +276,20 @@ public final class Rollback implements Switchover.Work {
             report("compared while brokers are still writing: ", verification);
         }
         if (!uncompared.isEmpty()) {
-            run.progress.line(Formats.count(uncompared.size(), "partition")
-                    + " changed during the export, and will be compared when uploads pause");
+            run.progress()
+                    .line(Formats.count(uncompared.size(), "partition")
+                            + " changed during the export, and will be compared when uploads pause");
         }
     }
 
     private void report(String label, Verification verification) {
-        run.progress.line(label + verification.result("Keep using the catalogue, and report this as a bug"));
+        run.progress().line(label + verification.result("Keep using the catalogue, and report this as a bug"));
     }
 
     /** Moves the import's positions past the export, so that a later migration reads only newer records. */
     private void skipInNextImport() {
-        String topicId = run.topic.describe().id().toString();
-        try (BulkLoader loader = run.state.claim()) {
+        String topicId = run.topic().describe().id().toString();
+        try (BulkLoader loader = run.state().claim()) {
             compared.forEach((partition, end) ->
                     TopicImport.require(loader.setPosition(partition, new ImportPosition(topicId, end))));
         }

@@ -28,6 +28,7 @@ import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.groups.SkipOption;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
+import dev.shelfmark.tool.support.kafka.KafkaRelease;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,9 +93,10 @@ public final class RollbackCommand extends ToolCommand {
         StoreAdministration administration = target().administration();
         CatalogueStore store = target().store();
         try (Brokers kafka = context().brokers().connect(options.brokers.required())) {
-            kafka.requireReleaseFor("'shelfmark rollback'");
+            KafkaRelease.requireFor("'shelfmark rollback'", kafka);
             Migration run = new Migration(kafka, store, administration, options, progress(), context());
-            if ((options.strimzi != null || options.metadataTopicPartitions != null) && !kafka.hasMetadataTopic()) {
+            if ((options.strimzi != null || options.metadataTopicPartitions != null)
+                    && !kafka.metadataTopic().exists()) {
                 run.readKafkaResource()
                         .map(KafkaResource::metadataPartitions)
                         .or(() -> ExpectedPartitions.of(kafka))
@@ -106,20 +108,20 @@ public final class RollbackCommand extends ToolCommand {
                 exitWith(CheckResult.print(findObstacles(run, losses), run, out()));
                 return;
             }
-            if (run.state.stored().equals(Optional.of(ClusterState.DRAINING_TO_BRIDGED))) {
-                run.cancellation.endIn(options.deadline());
+            if (run.state().stored().equals(Optional.of(ClusterState.DRAINING_TO_BRIDGED))) {
+                run.cancellation().endIn(options.deadline());
             }
             Preflight.requireUsableStore(run);
-            switch (run.state.record().state()) {
+            switch (run.state().record().state()) {
                 case READY -> rollBack(run, losses);
                 case DRAINING_TO_BRIDGED -> {
                     Preflight.requireOwnTopic(run);
                     undo(run);
-                    run.identity.requireNoSecondCluster(context().now());
+                    run.identity().requireNoSecondCluster(context().now());
                     rollBack(run, losses);
                 }
                 case IMPORTING, BRIDGED -> confirmTopic(run, losses);
-                default -> throw run.state.wrongState();
+                default -> throw run.state().wrongState();
             }
         }
     }
@@ -177,23 +179,23 @@ public final class RollbackCommand extends ToolCommand {
         losses.gaps().requirePassed();
         LossCheck.Forecast forecast = losses.beforeExport();
         losses.require(forecast.losses());
-        run.topic.createIfAsked(run.options);
+        run.topic().createIfAsked(run.options());
         // The new revision also ends any earlier rollback that is still running.
-        run.state.move(ClusterState.READY, CatalogueCondition.PREPARING_ROLLBACK, "shelfmark rollback: preparing");
+        run.state().move(ClusterState.READY, CatalogueCondition.PREPARING_ROLLBACK, "shelfmark rollback: preparing");
         try {
             prepareAndMove(run, losses, forecast.retirement());
         } catch (RuntimeException failure) {
             tryToRestoreLongLease(run);
             throw failure;
         }
-        run.state.restoreLongLease("shelfmark rollback: only prepared");
+        run.state().restoreLongLease("shelfmark rollback: only prepared");
     }
 
     private void prepareAndMove(Migration run, LossCheck losses, CopyRetirement retirement) {
-        if (run.topic.describe().records() == 0) {
+        if (run.topic().describe().records() == 0) {
             // Mark the empty topic, or a broker that is started with Kafka's own manager by mistake would conclude that
             // nothing is tiered.
-            run.topic.putMarkers();
+            run.topic().putMarkers();
         }
         if (options.metadataTopicPartitions != null) {
             Preflight.requireAclsOnNewTopic(run);
@@ -225,11 +227,11 @@ public final class RollbackCommand extends ToolCommand {
      */
     private void tryToRestoreLongLease(Migration run) {
         try {
-            run.state.restoreLongLease("shelfmark rollback: stopped");
+            run.state().restoreLongLease("shelfmark rollback: stopped");
             // The cluster's record may still say that a rollback is being prepared, if another run has written it or a
             // failover has brought it back.
-            run.administration
-                    .cluster(run.clusterId)
+            run.administration()
+                    .cluster(run.clusterId())
                     .filter(ClusterRecord::preparingRollback)
                     .flatMap(StateMeaning::nextStep)
                     .ifPresent(step -> progress().warning(step));
@@ -243,32 +245,32 @@ public final class RollbackCommand extends ToolCommand {
      * back, because the interrupted run may have deleted it.
      */
     private void undo(Migration run) {
-        progress().line(StateChanges.describe(run.state.record()) + ": undoing that rollback, and starting again");
-        run.state.move(ClusterState.DRAINING_TO_BRIDGED, "shelfmark rollback: undoing an interrupted run");
-        run.topic.putMarkers();
-        run.state.move(ClusterState.READY, "shelfmark rollback: an interrupted run was undone");
-        run.cancellation.removeDeadline();
+        progress().line(StateChanges.describe(run.state().record()) + ": undoing that rollback, and starting again");
+        run.state().move(ClusterState.DRAINING_TO_BRIDGED, "shelfmark rollback: undoing an interrupted run");
+        run.topic().putMarkers();
+        run.state().move(ClusterState.READY, "shelfmark rollback: an interrupted run was undone");
+        run.cancellation().removeDeadline();
     }
 
     private void confirmTopic(Migration run, LossCheck losses) {
-        String state = StateChanges.describe(run.state.record());
-        if (run.topic.countMarkers() > 0) {
+        String state = StateChanges.describe(run.state().record());
+        if (run.topic().countMarkers() > 0) {
             throw CommandException.refused(
                     state + ", but its topic is marked as out of date, which means that this database is an older"
                             + " copy. To recover, " + run.recovery());
         }
-        if (run.state.record().state() == ClusterState.IMPORTING) {
+        if (run.state().record().state() == ClusterState.IMPORTING) {
             // The new revision ends any migration that is still waiting to cut over.
-            run.state.move(ClusterState.IMPORTING, "shelfmark rollback");
+            run.state().move(ClusterState.IMPORTING, "shelfmark rollback");
         } else {
             new TopicManagers(run)
-                    .awaitRunning(Deadline.in(run.options.deadline().multipliedBy(2)));
+                    .awaitRunning(Deadline.in(run.options().deadline().multipliedBy(2)));
         }
         progress().line(state + ": the topic is the source of truth");
-        if (run.state.record().state() == ClusterState.BRIDGED) {
+        if (run.state().record().state() == ClusterState.BRIDGED) {
             reportLeftovers(run);
         }
-        try (TopicCopy topic = topicCopyOpener().copyMetadataTopic(run.kafka, progress())) {
+        try (TopicCopy topic = topicCopyOpener().copyMetadataTopic(run.kafka(), progress())) {
             losses.require(losses.beforeRemoval(topic));
             requireWholeReplicas(run);
             losses.gaps().requirePassedIn(topic);
@@ -281,13 +283,13 @@ public final class RollbackCommand extends ToolCommand {
     }
 
     private void reportLeftovers(Migration run) {
-        run.cancellation.removeDeadline();
+        run.cancellation().removeDeadline();
         new Leftovers(run, namedBucket()).report();
     }
 
     /** A late replica does not hold up the switch, because the plugin protects its records on either side. */
     private static void requireWholeReplicas(Migration run) {
-        run.cancellation.removeDeadline();
+        run.cancellation().removeDeadline();
         new ReplicaGuard(run)
                 .requireWhole(
                         "the topic is the source of truth, but keep the plugin until 'shelfmark rollback' succeeds");

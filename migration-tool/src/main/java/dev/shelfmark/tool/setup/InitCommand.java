@@ -141,10 +141,13 @@ public final class InitCommand extends ToolCommand {
                 brokersHaveThePlugin = BrokerInstructions.areFollowedBy(kafka);
                 NewCluster cluster = checkWithBrokers(kafka, brokersHaveThePlugin);
                 Optional<Integer> newTopic =
-                        kafka.hasMetadataTopic() ? Optional.empty() : Optional.of(partitionsOfNewTopic(kafka));
+                        kafka.metadataTopic().exists() ? Optional.empty() : Optional.of(partitionsOfNewTopic(kafka));
                 register(administration, cluster);
                 // Kafka's own manager may have created the topic while we were creating the schema.
-                writeMarker(kafka, newTopic.filter(partitions -> !kafka.hasMetadataTopic()), brokersHaveThePlugin);
+                writeMarker(
+                        kafka,
+                        newTopic.filter(partitions -> !kafka.metadataTopic().exists()),
+                        brokersHaveThePlugin);
             }
         }
         if (brokersHaveThePlugin) {
@@ -319,7 +322,7 @@ public final class InitCommand extends ToolCommand {
     }
 
     private NewCluster checkWithBrokers(Brokers kafka, boolean brokersHaveThePlugin) {
-        MetadataTopic topic = kafka.metadataTopic().orElse(null);
+        MetadataTopic topic = kafka.metadataTopic().describe().orElse(null);
         List<Gap> tiered = CatalogueGaps.allTiered(kafka);
         String name = "topic " + MetadataTopic.NAME;
         String howChecked = "checked: there is no " + name;

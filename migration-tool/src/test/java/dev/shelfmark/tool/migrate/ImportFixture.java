@@ -105,7 +105,7 @@ public final class ImportFixture {
     /** Imports up to the end of what the topic is said to hold. Returns what was skipped. */
     public List<String> run(MetadataTopic topic, int window, UnaryOperator<BulkLoader> wrapped) {
         try (BulkLoader loader = claim();
-                MetadataReader reader = brokers.reader()) {
+                MetadataReader reader = brokers.metadataTopic().reader()) {
             SkippedEvents skipped = new SkippedEvents(directory.resolve("skipped.jsonl"));
             var limits = new TopicImport.Limits(window, new Backoff(Duration.ofMillis(1), Duration.ofSeconds(1)));
             new TopicImport(migration(brokers).forImport(), wrapped.apply(loader), topic, STRICT, skipped, limits)

@@ -260,7 +260,7 @@ class MigrateImportTest extends MigratingCluster {
         assertThat(migrate().exits(1).err()).contains("an earlier import read up to");
 
         shell.brokers = new MemoryBrokers(Shell.CLUSTER, 2);
-        shell.brokers.createMetadataTopic(2, (short) 1);
+        shell.brokers.metadataTopic().create(2, (short) 1);
         assertThat(migrate().exits(1).err()).contains("has been deleted and created again");
     }
 }

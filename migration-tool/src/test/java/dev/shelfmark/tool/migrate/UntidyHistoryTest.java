@@ -435,7 +435,8 @@ final class UntidyHistoryTest extends TieredCluster {
     @ValueSource(booleans = {false, true})
     void theAdvisedCommandsRecoverAMigratedClusterWhoseDatabaseIsEmpty(boolean hasSchema) throws IOException {
         SegmentRecord segment = upload(tier(0, 99));
-        CutoverMarker.put(shell.brokers, shell.brokers.metadataTopic().orElseThrow(), () -> {});
+        CutoverMarker.put(
+                shell.brokers, shell.brokers.metadataTopic().describe().orElseThrow(), () -> {});
         leaderHas(7, 100, 99, configure());
         nameTheBucket();
         if (!hasSchema) {

@@ -358,7 +358,7 @@ class RollbackCommandTest extends MigratingCluster {
                         .exits(1)
                         .terminal())
                 .contains("lacks Create");
-        assertThat(shell.brokers.hasMetadataTopic()).isFalse();
+        assertThat(shell.brokers.metadataTopic().exists()).isFalse();
 
         shell.brokers.denied.clear();
         shell.brokers.denied.add(AclOperation.DELETE);
@@ -379,7 +379,7 @@ class RollbackCommandTest extends MigratingCluster {
 
         assertThat(rollback("--metadata-topic-partitions", "5").exits(2).err()).contains("expect 50");
 
-        assertThat(shell.brokers.hasMetadataTopic()).isFalse();
+        assertThat(shell.brokers.metadataTopic().exists()).isFalse();
     }
 
     /** The topic may have been created for the cutover marker, while the cluster had a single broker. */
@@ -405,7 +405,8 @@ class RollbackCommandTest extends MigratingCluster {
     @Test
     void newTopicGetsTheMarkerBeforeAnyBrokerIsRestarted() {
         shell.brokers = new MemoryBrokers(Shell.CLUSTER, 5);
-        shell.brokers.onRegistered = () -> shell.stopped = shell.brokers.hasMetadataTopic();
+        shell.brokers.onRegistered =
+                () -> shell.stopped = shell.brokers.metadataTopic().exists();
 
         rollback("--metadata-topic-partitions", "5").exits(1);
 

@@ -33,7 +33,7 @@ class RollbackTest {
     void kafkasCacheFollowsACatalogueThatChangesBetweenPasses(long seed, @TempDir Path directory) {
         MemoryBrokers source = new MemoryBrokers(ImportFixture.CLUSTER, 3);
         MemoryBrokers topic = new MemoryBrokers(ImportFixture.CLUSTER, 3);
-        topic.createMetadataTopic(3, (short) 1);
+        topic.metadataTopic().create(3, (short) 1);
         RandomHistory history = new RandomHistory(seed, source, 3, 2);
         ImportFixture catalogue = new ImportFixture(source, directory);
 
@@ -55,7 +55,7 @@ class RollbackTest {
     @Test
     void markedSegmentsReachTheTopicInDeletion(@TempDir Path directory) {
         MemoryBrokers topic = new MemoryBrokers(ImportFixture.CLUSTER, 3);
-        topic.createMetadataTopic(3, (short) 1);
+        topic.metadataTopic().create(3, (short) 1);
         ImportFixture catalogue = new ImportFixture(topic, directory);
         PartitionKey key = new PartitionKey(ImportFixture.CLUSTER, UUID.randomUUID(), 0);
         AuditFixture orders = new AuditFixture(catalogue.store, key, "orders");
@@ -75,7 +75,7 @@ class RollbackTest {
     @Test
     void anExportGoesOnIfABrokerWritesTheRowsOfAMarkedPartitionFirst(@TempDir Path directory) {
         MemoryBrokers topic = new MemoryBrokers(ImportFixture.CLUSTER, 3);
-        topic.createMetadataTopic(3, (short) 1);
+        topic.metadataTopic().create(3, (short) 1);
         CatalogueStore store = ImportFixture.storeInMemory();
         PartitionKey key = new PartitionKey(ImportFixture.CLUSTER, UUID.randomUUID(), 0);
         new AuditFixture(store, key, "orders")

@@ -93,7 +93,7 @@ class InitCommandTest {
 
         assertThat(shell.runConfigured(INIT).exits(1).err()).contains("broker 1", "ZooKeeper", "KRaft first");
         assertThat(shell.provider.schemaVersion).isZero();
-        assertThat(shell.brokers.hasMetadataTopic()).isFalse();
+        assertThat(shell.brokers.metadataTopic().exists()).isFalse();
 
         // A broker that has just moved to KRaft may still have the old line in its file.
         shell.brokers.settings.put(1, Map.of("zookeeper.connect", "zk:2181", "process.roles", "broker"));
@@ -198,13 +198,13 @@ class InitCommandTest {
         shell.brokers.onChange = () -> {};
         shell.runConfigured(INIT).exits(0);
         assertThat(CutoverMarker.count(
-                        shell.brokers, shell.brokers.metadataTopic().orElseThrow()))
+                        shell.brokers, shell.brokers.metadataTopic().describe().orElseThrow()))
                 .isEqualTo(50);
     }
 
     @Test
     void anEmptyTopicIsMarkedOnlyWhenNoBrokerRunsKafkasManager() {
-        shell.brokers.createMetadataTopic(50, (short) 1);
+        shell.brokers.metadataTopic().create(50, (short) 1);
 
         assertThat(shell.runConfigured(INIT).exits(0).err())
                 .contains("cutover marker", "'shelfmark init'", "hiding their settings");
@@ -217,7 +217,7 @@ class InitCommandTest {
 
     @Test
     void aTopicWithRetentionIsMarkedWithAWarning() {
-        shell.brokers.createMetadataTopic(50, (short) 1);
+        shell.brokers.metadataTopic().create(50, (short) 1);
         shell.brokers.retentionMs = 604_800_000;
         shell.brokers.settings.put(1, PLUGIN);
 

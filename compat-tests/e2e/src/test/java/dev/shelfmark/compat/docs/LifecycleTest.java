@@ -11,6 +11,7 @@ import dev.shelfmark.tool.support.cli.ToolContext;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
 import dev.shelfmark.tool.support.kafka.Groups;
+import dev.shelfmark.tool.support.kafka.MetadataTopicClient;
 import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -280,12 +281,14 @@ final class LifecycleTest {
             case "clusterId" -> CLUSTER;
             case "registeredBrokers" -> brokers.keySet().stream().collect(Collectors.toMap(id -> id, id -> true));
             case "layout" -> new ClusterLayout(((Brokers) proxy).registeredBrokers(), List.of(), Presence.GONE, true);
-            case "metadataTopic" -> Optional.empty();
-            case "groups" -> proxy;
+            case "metadataTopic", "groups" -> proxy;
+            case "describe" -> Optional.empty();
             case "list" -> Groups.Listing.NONE;
             default -> Map.of();
         };
         return (Brokers) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {Brokers.class, Groups.class}, answers);
+                getClass().getClassLoader(),
+                new Class<?>[] {Brokers.class, Groups.class, MetadataTopicClient.class},
+                answers);
     }
 }

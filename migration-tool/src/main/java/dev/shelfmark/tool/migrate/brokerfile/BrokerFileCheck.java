@@ -39,10 +39,11 @@ public final class BrokerFileCheck {
         if (file.hidesAnyOf(kafkasSettings(file))) {
             return List.of(leftToKafkasUser(file, "the settings have placeholders, so nothing was tested"));
         }
-        List<Obstacle> found = new ArrayList<>(SettingsCheck.check(file, run.context.providers(), run.clusterId)
-                .obstacles());
+        List<Obstacle> found =
+                new ArrayList<>(SettingsCheck.check(file, run.context().providers(), run.clusterId())
+                        .obstacles());
         KafkasManagerCheck.address(file).ifPresent(found::add);
-        found.addAll(KafkasManagerCheck.compare(file, run.kafka, run.readLayout()));
+        found.addAll(KafkasManagerCheck.compare(file, run.kafka(), run.readLayout()));
         found.add(leftToKafkasUser(file, "only Kafka's user can test the plugin's jars, the login and the bucket"));
         return found;
     }

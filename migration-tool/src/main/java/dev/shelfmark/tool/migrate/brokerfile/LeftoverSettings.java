@@ -38,7 +38,7 @@ public final class LeftoverSettings {
                 .collect(Collectors.toSet());
         Set<Integer> brokers = new TreeSet<>();
         Set<String> keys = new TreeSet<>();
-        run.kafka.brokerSettings(asked).forEach((broker, settings) -> {
+        run.kafka().brokerSettings(asked).forEach((broker, settings) -> {
             List<String> rejected = BrokerInstructions.runsPlugin(settings) ? List.of() : rejected(settings, store);
             if (!rejected.isEmpty()) {
                 brokers.add(broker);

@@ -29,7 +29,7 @@ final class ResourceCheck {
     }
 
     List<Obstacle> check(boolean withLogin) {
-        SettingsCheck.Result settings = SettingsCheck.check(file, run.context.providers(), run.clusterId);
+        SettingsCheck.Result settings = SettingsCheck.check(file, run.context().providers(), run.clusterId());
         List<Obstacle> found = new ArrayList<>(settings.obstacles());
         // Strimzi itself writes the listener and the login of Kafka's own manager.
         KafkasManagerCheck.partitions(file, run.readLayout()).ifPresent(found::add);
@@ -64,20 +64,20 @@ final class ResourceCheck {
      * compare the cluster's record, which includes the time of its last change.
      */
     private List<Obstacle> catalogue(CatalogueStore store) {
-        if (run.administration.schema().current() == 0) {
+        if (run.administration().schema().current() == 0) {
             store.administration().schema();
             return List.of(file.notTried(
                     "the broker's login works, but its privileges cannot be tested until the catalogue exists",
                     "The import repeats the test"));
         }
-        Optional<ClusterRecord> record = run.administration.cluster(run.clusterId);
+        Optional<ClusterRecord> record = run.administration().cluster(run.clusterId());
         store.verify();
-        return store.cluster(run.clusterId).equals(record)
+        return store.cluster(run.clusterId()).equals(record)
                 ? List.of()
                 : List.of(LoginCheck.failure(
                         file,
                         "the broker would use another catalogue (" + store.address() + ") than this command ("
-                                + run.store.address() + ")",
+                                + run.store().address() + ")",
                         "Name the same catalogue in both files"));
     }
 }

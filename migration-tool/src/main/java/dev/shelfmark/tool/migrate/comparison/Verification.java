@@ -56,7 +56,7 @@ public final class Verification {
      */
     public Verification(Migration run, EventDecoder decoder, Runnable checkCancelled) {
         this.run = run;
-        this.sets = new PartitionSets(run.store, checkCancelled);
+        this.sets = new PartitionSets(run.store(), checkCancelled);
         this.decoder = decoder;
         this.checkCancelled = checkCancelled;
     }
@@ -66,7 +66,7 @@ public final class Verification {
      * to its end offsets.
      */
     public void compareAll(MetadataTopic topic) {
-        Set<Uuid> topics = run.kafka.topics().keySet();
+        Set<Uuid> topics = run.kafka().topics().keySet();
         Set<PartitionKey> seen = new HashSet<>();
         replay(topic, (caches, source) -> {
             List<TopicIdPartition> readByKafka = new ArrayList<>();
@@ -85,7 +85,7 @@ public final class Verification {
                     misplaced.add(run.key(partition));
                 }
             }
-            List<TopicIdPartition> changed = sets.readEach(run.clusterId, readByKafka, (partition, catalogue) -> {
+            List<TopicIdPartition> changed = sets.readEach(run.clusterId(), readByKafka, (partition, catalogue) -> {
                 KafkaCache cache = Objects.requireNonNull(caches.get(partition));
                 // No broker asks for the offsets of a deleted topic, and a repair may have removed its summaries.
                 compare(cache, partition, catalogue, topics.contains(partition.topicId()));
@@ -106,7 +106,7 @@ public final class Verification {
     private void findPartitionsWithoutEvents(Set<PartitionKey> withEvents, Set<Uuid> topics) {
         List<PartitionKey> empty = new ArrayList<>();
         for (ListedPartition partition :
-                run.store.listing().partitions(run.clusterId).beforeEachPage(checkCancelled)) {
+                run.store().listing().partitions(run.clusterId()).beforeEachPage(checkCancelled)) {
             PartitionKey key = partition.key();
             if (withEvents.contains(key)) {
                 continue;
@@ -137,12 +137,12 @@ public final class Verification {
      * that partition's number. Another thread replays the next partition meanwhile, so the caches of two are in memory.
      */
     public void replay(MetadataTopic topic, ObjIntConsumer<Map<TopicIdPartition, KafkaCache>> each) {
-        run.progress.startBar(topic.records());
+        run.progress().startBar(topic.records());
         BooleanSupplier whileWaiting = () -> {
             checkCancelled.run();
             return false;
         };
-        try (MetadataReader reader = run.kafka.reader();
+        try (MetadataReader reader = run.kafka().metadataTopic().reader();
                 Workers replaying = new Workers(1, 2, whileWaiting)) {
             for (Offsets offsets : topic.partitions()) {
                 replaying.start(() -> replay(reader, offsets), caches -> each.accept(caches, offsets.partition()));
@@ -160,8 +160,8 @@ public final class Verification {
                     caches.computeIfAbsent(partition, KafkaCache::new).handle(read.metadata());
                 });
             }
-            run.progress.advance(records.size());
-            run.cancellation.check();
+            run.progress().advance(records.size());
+            run.cancellation().check();
         });
         return caches;
     }

@@ -24,13 +24,14 @@ public final class GroupsAtGaps {
      */
     public static void protect(Migration run, SkipOption option, boolean restartsFollow) {
         List<Gap> unpassed =
-                run.acceptedLoss.gaps().stream().filter(gap -> !gap.isInner()).toList();
-        if (unpassed.size() < run.acceptedLoss.gaps().size()) {
-            run.progress.warning("consumers get past a gap between two segments only after the cutover. Until then, a"
-                    + " consumer that reaches such a gap may skip to the end of the log");
+                run.acceptedLoss().gaps().stream().filter(gap -> !gap.isInner()).toList();
+        if (unpassed.size() < run.acceptedLoss().gaps().size()) {
+            run.progress()
+                    .warning("consumers get past a gap between two segments only after the cutover. Until then, a"
+                            + " consumer that reaches such a gap may skip to the end of the log");
         }
-        List<LostRange> ranges = CatalogueGaps.lostRanges(unpassed, run.kafka);
-        GroupGuard guard = new GroupGuard(run.kafka.groups(), option, run.progress);
+        List<LostRange> ranges = CatalogueGaps.lostRanges(unpassed, run.kafka());
+        GroupGuard guard = new GroupGuard(run.kafka().groups(), option, run.progress());
         if (restartsFollow) {
             guard.clear(ranges);
         } else {

@@ -44,30 +44,30 @@ public final class HiddenTopics {
         HiddenTopics hidden = new HiddenTopics(run);
         // Skip unreadable records, because the import will report them.
         EventDecoder decoder = new EventDecoder(unreadable -> true, hidden::observe);
-        MetadataTopic topic = run.topic.describe();
-        run.progress.startBar(topic.records());
-        try (MetadataReader reader = run.kafka.reader()) {
+        MetadataTopic topic = run.topic().describe();
+        run.progress().startBar(topic.records());
+        try (MetadataReader reader = run.kafka().metadataTopic().reader()) {
             for (Offsets offsets : topic.partitions()) {
                 reader.read(offsets.partition(), offsets.start(), offsets.end(), (records, position) -> {
                     records.forEach(record -> decoder.decode(record, reason -> {}));
-                    run.progress.advance(records.size());
-                    run.cancellation.check();
+                    run.progress().advance(records.size());
+                    run.cancellation().check();
                 });
             }
         }
-        run.progress.end();
+        run.progress().end();
         return hidden.find();
     }
 
     private static boolean hasNoAuthorizer(Migration run) {
-        return run.kafka.brokerSettings(run.knownBrokers()).values().stream()
+        return run.kafka().brokerSettings(run.knownBrokers()).values().stream()
                 .flatMap(settings -> Optional.ofNullable(settings.get(AUTHORIZER)).stream())
                 .anyMatch(setting -> setting.value() == null || setting.value().isEmpty());
     }
 
     /** Returns the names of those of these topics that this login may not describe. */
     public static Set<String> among(Migration run, Map<Uuid, String> topics) {
-        return run.kafka.namesOf(topics, Presence.HIDDEN::equals);
+        return run.kafka().namesOf(topics, Presence.HIDDEN::equals);
     }
 
     /** Notes the topic of an event. Pass this method to an {@link EventDecoder}. */

@@ -15,6 +15,7 @@ import dev.shelfmark.tool.support.kafka.Assignment;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
 import dev.shelfmark.tool.support.kafka.ClusterLayout.Topic;
+import dev.shelfmark.tool.support.kafka.KafkaRelease;
 import dev.shelfmark.tool.support.kafka.MetadataTopic;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import dev.shelfmark.tool.support.kafka.TopicStatus.Presence;
@@ -89,7 +90,7 @@ public final class KafkaRules {
 
     /** Finds brokers that are too old for the plugin. They cannot say which offsets are tiered either. */
     public static Optional<Obstacle> oldBrokers(Brokers kafka, ClusterLayout layout) {
-        return kafka.whyTooOldFor("a migration", layout)
+        return KafkaRelease.whyTooOldFor("a migration", kafka, layout)
                 .map(why -> Obstacle.error(
                         Kind.OLD_KAFKA, why, "Upgrade Kafka before you install the plugin on any broker"));
     }

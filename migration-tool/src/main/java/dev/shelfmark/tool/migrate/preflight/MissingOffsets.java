@@ -57,12 +57,15 @@ public final class MissingOffsets {
 
     private static List<Gap> gaps(Migration run, Leaders leaders) {
         return CatalogueGaps.find(
-                leaders, run.clusterId, run.store, Answer.onlyKnown(leaders.tiered(run.kafka.tieredPartitions())));
+                leaders,
+                run.clusterId(),
+                run.store(),
+                Answer.onlyKnown(leaders.tiered(run.kafka().tieredPartitions())));
     }
 
     /** Leaves out the gaps that were given up before, and that the plugin passes. */
     private static List<Gap> losses(Migration run, List<Gap> gaps) {
-        return GivenUpGaps.notAccepted(gaps, run.store.listing(), run.clusterId);
+        return GivenUpGaps.notAccepted(gaps, run.store().listing(), run.clusterId());
     }
 
     /** Describes missing offsets in a few words. */
@@ -75,7 +78,7 @@ public final class MissingOffsets {
             Migration run, Runnable catchUp, Supplier<@Nullable BucketComparison> bucket) {
         return obstacle(
                 run,
-                find(run, catchUp, run.kafka),
+                find(run, catchUp, run.kafka()),
                 bucket,
                 missing -> "Do not restart any broker yet. " + advise(run, missing));
     }
@@ -84,7 +87,7 @@ public final class MissingOffsets {
     static Optional<Obstacle> beforeRollback(Migration run) {
         return obstacle(
                 run,
-                find(run, () -> {}, run.kafka),
+                find(run, () -> {}, run.kafka()),
                 () -> null,
                 missing -> RUN_CHECK
                         + ", and how to get the consumer groups past those that are lost (docs/guides/repair.md#move-consumers-past-a-gap)");
@@ -95,15 +98,16 @@ public final class MissingOffsets {
      * before the cutover could make it safe. The cutover has happened, so a look that fails is only a warning.
      */
     public static void requireNoneAfterCutover(Migration run) {
-        run.cancellation.endIn(run.options.deadline());
+        run.cancellation().endIn(run.options().deadline());
         List<Gap> gaps = List.of();
         try {
-            gaps = losses(run, find(run, () -> {}, run.kafka)).stream()
-                    .filter(gap -> !run.acceptedLoss.covers(gap))
+            gaps = losses(run, find(run, () -> {}, run.kafka())).stream()
+                    .filter(gap -> !run.acceptedLoss().covers(gap))
                     .toList();
         } catch (CommandException | StoreException e) {
-            run.progress.warning("could not look for missing offsets after the cutover, so run 'shelfmark check': "
-                    + e.getMessage());
+            run.progress()
+                    .warning("could not look for missing offsets after the cutover, so run 'shelfmark check': "
+                            + e.getMessage());
         }
         if (!gaps.isEmpty()) {
             throw CommandException.refused("the cutover is complete, so every broker needs the plugin. However, "
@@ -121,14 +125,14 @@ public final class MissingOffsets {
             Supplier<@Nullable BucketComparison> bucket,
             Function<MissingRecords, String> advice) {
         List<Gap> gaps = losses(run, found);
-        run.acceptedLoss.found(found, gaps);
+        run.acceptedLoss().found(found, gaps);
         if (gaps.isEmpty()) {
             return Optional.empty();
         }
-        boolean isAccepted = gaps.stream().allMatch(run.acceptedLoss::covers);
+        boolean isAccepted = gaps.stream().allMatch(run.acceptedLoss()::covers);
         // Listing a bucket takes long, and a cutover that continues must end before its deadline.
         MissingRecords missing = new MissingRecords(run, gaps, isAccepted ? () -> null : bucket);
-        missing.parts().forEach(part -> run.progress.warning(part.toString()));
+        missing.parts().forEach(part -> run.progress().warning(part.toString()));
         if (isAccepted) {
             return Optional.of(Obstacle.warning(
                     Obstacle.Kind.MISSING_OFFSETS,
@@ -157,8 +161,9 @@ public final class MissingOffsets {
                                 log.map(known -> expiresLocally(known.topic())).orElse(true)))
                 .toList();
         if (!expiring.isEmpty()) {
-            run.progress.warning("the records are safe only while the next command's settings stay in force. "
-                    + TopicRules.MANAGED_TOPICS);
+            run.progress()
+                    .warning("the records are safe only while the next command's settings stay in force. "
+                            + TopicRules.MANAGED_TOPICS);
             printCommands(run, expiring, "local.retention.ms=-2,local.retention.bytes=-2");
             return "First keep the records on disk with the kafka-configs.sh command above, " + RUN_AGAIN;
         }
@@ -167,10 +172,12 @@ public final class MissingOffsets {
                 .filter(topic -> isWhollyOnDisk(missing.logsOf(topic)) && followersHaveAsMuch(run, topic))
                 .toList();
         if (!whollyOnDisk.isEmpty()) {
-            run.progress.warning("the next command deletes the topic's tiered segments, and any replica may become the"
-                    + " leader. First make sure that every follower is in sync, and as large as its leader");
-            run.progress.warning("the disks will then hold the only copy, so local retention must stay suspended. "
-                    + TopicRules.MANAGED_TOPICS);
+            run.progress()
+                    .warning("the next command deletes the topic's tiered segments, and any replica may become the"
+                            + " leader. First make sure that every follower is in sync, and as large as its leader");
+            run.progress()
+                    .warning("the disks will then hold the only copy, so local retention must stay suspended. "
+                            + TopicRules.MANAGED_TOPICS);
             printCommands(run, whollyOnDisk, "remote.storage.enable=false,remote.log.delete.on.disable=true");
             return "The leaders have all records of " + Obstacles.some(whollyOnDisk) + " on disk, so turn tiering off"
                     + " with the kafka-configs.sh command above, " + RUN_AGAIN + ". When you turn tiering on after the"
@@ -215,9 +222,10 @@ public final class MissingOffsets {
      * sizes first, so that a follower which merely trails a busy leader has time to catch up.
      */
     private static boolean followersHaveAsMuch(Migration run, String topic) {
-        Collection<Answer<PartitionLog>> leaders = run.kafka.logs(Set.of(topic)).values();
-        Map<TopicPartition, Map<Integer, Long>> sizes = run.kafka.replicaSizes(topic);
-        Map<TopicPartition, Assignment> assignments = run.kafka.replicas().assignments(Set.of(topic));
+        Collection<Answer<PartitionLog>> leaders =
+                run.kafka().logs(Set.of(topic)).values();
+        Map<TopicPartition, Map<Integer, Long>> sizes = run.kafka().replicaSizes(topic);
+        Map<TopicPartition, Assignment> assignments = run.kafka().replicas().assignments(Set.of(topic));
         return leaders.stream()
                 .allMatch(answer -> answer.map(log -> {
                             Assignment assignment = assignments.get(log.partition());
@@ -233,8 +241,9 @@ public final class MissingOffsets {
 
     private static void printCommands(Migration run, List<String> topics, String settings) {
         for (String topic : topics) {
-            run.progress.next("kafka-configs.sh " + run.options.brokers.forKafkasTools() + " --alter" + " --topic "
-                    + topic + " --add-config " + settings);
+            run.progress()
+                    .next("kafka-configs.sh " + run.options().brokers.forKafkasTools() + " --alter" + " --topic "
+                            + topic + " --add-config " + settings);
         }
     }
 }

@@ -90,14 +90,14 @@ final class MissingRecords {
     MissingRecords(Migration run, List<Gap> gaps, Supplier<@Nullable BucketComparison> bucket) {
         this.run = run;
         this.gaps = gaps;
-        this.logs =
-                run.kafka.logs(gaps.stream().map(gap -> gap.partition().topic()).collect(Collectors.toSet()));
+        this.logs = run.kafka()
+                .logs(gaps.stream().map(gap -> gap.partition().topic()).collect(Collectors.toSet()));
         try (BucketComparison opened = bucket.get()) {
             whyBucketIsUnknown = opened == null
                     ? "the configuration file names no bucket (docs/reference/bucket.md)"
                     : search(opened);
         } catch (CommandException e) {
-            run.cancellation.check();
+            run.cancellation().check();
             whyBucketIsUnknown = e.getMessage();
         }
     }
@@ -105,8 +105,8 @@ final class MissingRecords {
     /** Asks the rules of {@code check} what a recovery would find. Returns what they could not examine, or null. */
     private @Nullable String search(BucketComparison bucket) {
         ConsistencyChecker checker = new Checkers(
-                        PartitionFilter.ALL, run.kafka, new CheckOptions(), run.context, run.progress)
-                .ofCatalogue(run.clusterId, run.store.listing(), run.administration);
+                        PartitionFilter.ALL, run.kafka(), new CheckOptions(), run.context(), run.progress())
+                .ofCatalogue(run.clusterId(), run.store().listing(), run.administration());
         bucket.listFor(checker);
         List<PartitionKey> keys =
                 gaps.stream().map(gap -> run.key(gap.partition())).toList();

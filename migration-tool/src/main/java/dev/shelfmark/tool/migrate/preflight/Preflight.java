@@ -53,7 +53,7 @@ public final class Preflight {
             return checkWithStore(run, wanted, layout);
         } catch (StoreException e) {
             List<Obstacle> found = new ArrayList<>(List.of(unusable(e)));
-            found.addAll(new KafkaRules(layout, wanted, run.options).evaluate());
+            found.addAll(new KafkaRules(layout, wanted, run.options()).evaluate());
             return found;
         }
     }
@@ -65,8 +65,8 @@ public final class Preflight {
     public static void require(Migration run, List<Obstacle> obstacles) {
         List<Obstacle> found =
                 obstacles.stream().filter(each -> !each.isAwaited()).toList();
-        Obstacles.requireNone(found, run.progress);
-        found.forEach(warning -> run.progress.warning(warning.text()));
+        Obstacles.requireNone(found, run.progress());
+        found.forEach(warning -> run.progress().warning(warning.text()));
     }
 
     /**
@@ -74,13 +74,13 @@ public final class Preflight {
      * the catalogue, or if a ready cluster has partitions in quarantine.
      */
     public static void requireUsableStore(Migration run) {
-        SchemaStatus schema = run.administration.schema();
+        SchemaStatus schema = run.administration().schema();
         Optional<Obstacle> obstacle = schema.pending().isEmpty()
                 ? secondClusterUnlessInterrupted(run)
                         .or(() -> otherCluster(run))
                         .or(() -> refusalOfBrokers(run))
                 : Optional.of(outdated(schema));
-        Obstacles.requireNone(obstacle.stream().toList(), run.progress);
+        Obstacles.requireNone(obstacle.stream().toList(), run.progress());
     }
 
     /**
@@ -88,25 +88,23 @@ public final class Preflight {
      * if somebody has forgotten a copy, so only brokers that are evidently not theirs are refused.
      */
     private static Optional<Obstacle> secondClusterUnlessInterrupted(Migration run) {
-        boolean isInterrupted = run.administration
-                .cluster(run.clusterId)
+        boolean isInterrupted = run.administration()
+                .cluster(run.clusterId())
                 .filter(record -> record.state().draining() || record.preparingRollback())
                 .isPresent();
         return isInterrupted
-                ? run.identity
-                        .signThatOnlyOthersUseTheCatalogue(run.context.now())
-                        .map(Preflight::runningClusters)
+                ? run.identity().signThatOnlyOthersUseTheCatalogue(run.now()).map(Preflight::runningClusters)
                 : secondCluster(run);
     }
 
     /** Fails if the metadata topic is another cluster's. A run that continues an interrupted one skips the other checks. */
     public static void requireOwnTopic(Migration run) {
-        Obstacles.requireNone(otherTopic(run).stream().toList(), run.progress);
+        Obstacles.requireNone(otherTopic(run).stream().toList(), run.progress());
     }
 
     /** Returns an obstacle while a second cluster uses the catalogue. */
     public static Optional<Obstacle> secondCluster(Migration run) {
-        return run.identity.signOfSecondCluster(run.context.now()).map(Preflight::runningClusters);
+        return run.identity().signOfSecondCluster(run.now()).map(Preflight::runningClusters);
     }
 
     private static Obstacle runningClusters(String sign) {
@@ -114,11 +112,11 @@ public final class Preflight {
     }
 
     private static Optional<Obstacle> otherCluster(Migration run) {
-        return run.identity.whyOtherCluster(run.context.now()).map(Preflight::sharedId);
+        return run.identity().whyOtherCluster(run.now()).map(Preflight::sharedId);
     }
 
     private static Optional<Obstacle> otherTopic(Migration run) {
-        return run.identity.whyOtherMetadataTopic().map(Preflight::sharedId);
+        return run.identity().whyOtherMetadataTopic().map(Preflight::sharedId);
     }
 
     private static Obstacle sharedId(String evidence) {
@@ -126,11 +124,11 @@ public final class Preflight {
     }
 
     private static Optional<Obstacle> refusalOfBrokers(Migration run) {
-        ClusterStatus status = Statuses.read(run.administration, run.clusterId, run.kafka, run.context.now());
+        ClusterStatus status = Statuses.read(run.administration(), run.clusterId(), run.kafka(), run.now());
         return status.refusals().problemsOfCatalogue().stream()
                 .findFirst()
                 .or(() -> status.state() == ClusterState.READY
-                        ? status.quarantines().problem(run.store.listing())
+                        ? status.quarantines().problem(run.store().listing())
                         : Optional.empty())
                 .map(problem ->
                         Obstacle.error(Obstacle.Kind.CATALOGUE_REFUSED, problem.text(), "Next, " + problem.next()));
@@ -143,7 +141,7 @@ public final class Preflight {
     public static void requireAclsOnNewTopic(Migration run) {
         ClusterLayout layout = run.readLayout();
         List<Obstacle> lacking = layout.metadataTopic()
-                .map(new KafkaRules(layout, Goal.ROLLBACK, run.options)::acls)
+                .map(new KafkaRules(layout, Goal.ROLLBACK, run.options())::acls)
                 .orElse(List.of());
         if (!lacking.isEmpty()) {
             Obstacle first = lacking.get(0);
@@ -155,9 +153,9 @@ public final class Preflight {
     public static Optional<Obstacle> checkLogin(Migration run, boolean createsRoles) {
         try {
             if (createsRoles) {
-                run.administration.verifyAdministrator();
+                run.administration().verifyAdministrator();
             } else {
-                run.administration.verifyOwner();
+                run.administration().verifyOwner();
             }
             return Optional.empty();
         } catch (StoreException e) {
@@ -173,7 +171,7 @@ public final class Preflight {
     }
 
     private static List<Obstacle> checkWithStore(Migration run, Goal wanted, ClusterLayout layout) {
-        SchemaStatus schema = run.administration.schema();
+        SchemaStatus schema = run.administration().schema();
         if (schema.current() == 0 && wanted != Goal.ROLLBACK) {
             // 'migrate' creates the schema.
             return new Preflight(run, wanted).checkCluster(layout, null);
@@ -188,10 +186,10 @@ public final class Preflight {
         }
         if (!schema.pending().isEmpty()) {
             List<Obstacle> found = new ArrayList<>(List.of(outdated(schema)));
-            found.addAll(new KafkaRules(layout, wanted, run.options).evaluate());
+            found.addAll(new KafkaRules(layout, wanted, run.options()).evaluate());
             return found;
         }
-        ClusterRecord record = run.administration.cluster(run.clusterId).orElse(null);
+        ClusterRecord record = run.administration().cluster(run.clusterId()).orElse(null);
         boolean migrated = record != null && record.state() == ClusterState.READY && !record.registeredAsNew();
         Preflight preflight = new Preflight(run, wanted == Goal.CUTOVER && migrated ? Goal.MARKER : wanted);
         preflight.checkStore();
@@ -209,13 +207,13 @@ public final class Preflight {
 
     private void checkStore() {
         try {
-            run.state.tryOwnersPrivileges();
+            run.state().tryOwnersPrivileges();
         } catch (StoreException.AccessDenied e) {
             found.add(unusable(e));
         }
         refusalOfBrokers(run).ifPresent(found::add);
-        run.identity
-                .whyCopyMayGoUnnoticed(run.context.now())
+        run.identity()
+                .whyCopyMayGoUnnoticed(run.now())
                 .ifPresent(why -> found.add(
                         Obstacle.warning(Kind.NOT_TRIED, why, "Make sure that you have given the original's address")));
     }
@@ -227,16 +225,16 @@ public final class Preflight {
      */
     private List<Obstacle> checkCluster(ClusterLayout layout, @Nullable ClusterRecord record) {
         requireClients();
-        List<Obstacle> ofKafka = new KafkaRules(layout, goal, run.options).evaluate();
+        List<Obstacle> ofKafka = new KafkaRules(layout, goal, run.options()).evaluate();
         found.addAll(ofKafka);
         if (goal == Goal.IMPORT || goal == Goal.CUTOVER) {
-            KafkaRules.oldBrokers(run.kafka, layout).ifPresent(found::add);
+            KafkaRules.oldBrokers(run.kafka(), layout).ifPresent(found::add);
             // A cluster that has begun to use the plugin must be able to finish, and to go back.
             if (record == null) {
-                ZooKeeperCheck.find(run.kafka).ifPresent(found::add);
+                ZooKeeperCheck.find(run.kafka()).ifPresent(found::add);
             }
         }
-        if (createsTopic(layout) && !run.kafka.mayCreateMetadataTopic()) {
+        if (createsTopic(layout) && !run.kafka().metadataTopic().mayCreate()) {
             found.add(KafkaRules.noCreateAcl());
         }
         if (ofKafka.stream().noneMatch(Preflight::preventsReading)) {
@@ -256,15 +254,15 @@ public final class Preflight {
     /** Fails now if a client that this run needs cannot be created, rather than while uploads are paused. */
     private void requireClients() {
         if (goal != Goal.MARKER) {
-            run.topic.requireConsumer();
+            run.topic().requireConsumer();
         }
-        if (goal == Goal.ROLLBACK || (goal == Goal.CUTOVER && !run.options.prepareOnly)) {
-            run.topic.requireProducer();
+        if (goal == Goal.ROLLBACK || (goal == Goal.CUTOVER && !run.options().prepareOnly)) {
+            run.topic().requireProducer();
         }
     }
 
     private boolean createsTopic(ClusterLayout layout) {
-        return run.options.metadataTopicPartitions != null
+        return run.options().metadataTopicPartitions != null
                 && layout.metadataTopicPresence() == Presence.GONE
                 && (goal == Goal.ROLLBACK || goal == Goal.MARKER);
     }
@@ -284,8 +282,8 @@ public final class Preflight {
             found.add(wrongState.get());
         } else if (goal == Goal.ROLLBACK) {
             MissingOffsets.beforeRollback(run).ifPresent(found::add);
-        } else if (goal != Goal.MARKER && !isCuttingOver(record) && run.topic.countMarkers() > 0) {
-            found.add(run.topic.outdated(run.recovery()));
+        } else if (goal != Goal.MARKER && !isCuttingOver(record) && run.topic().countMarkers() > 0) {
+            found.add(run.topic().outdated(run.recovery()));
         }
     }
 
@@ -300,7 +298,7 @@ public final class Preflight {
         if (record.registeredAsNew()) {
             return Optional.of(Obstacle.error(
                     Kind.WRONG_STATE,
-                    "cluster " + run.clusterId
+                    "cluster " + run.clusterId()
                             + " was registered as new and already uses the catalogue, so its metadata topic"
                             + " cannot be imported",
                     ClusterIdentity.ADVICE
@@ -321,13 +319,13 @@ public final class Preflight {
         if (record == null) {
             return Optional.of(Obstacle.error(
                     Kind.WRONG_STATE,
-                    "cluster " + run.clusterId + " is not registered in this catalogue",
+                    "cluster " + run.clusterId() + " is not registered in this catalogue",
                     CHECK_CONFIG));
         }
         if (run.registeredByMistake()) {
             return Optional.of(Obstacle.error(
                     Kind.WRONG_STATE,
-                    "cluster " + run.clusterId + " was never imported, so a rollback would replace the metadata in "
+                    "cluster " + run.clusterId() + " was never imported, so a rollback would replace the metadata in "
                             + MetadataTopic.NAME + " with an empty catalogue",
                     "Run 'shelfmark migrate'"));
         }

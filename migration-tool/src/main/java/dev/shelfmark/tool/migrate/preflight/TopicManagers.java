@@ -68,7 +68,7 @@ public final class TopicManagers {
             case NO_TOPIC -> "If the cluster is ready, create the topic with --metadata-topic-partitions N";
             case WRONG_PARTITION_COUNT ->
                 "The topic has "
-                        + Formats.count(run.topic.describe().partitions().size(), "partition") + ". Set " + SETTINGS
+                        + Formats.count(run.topic().describe().partitions().size(), "partition") + ". Set " + SETTINGS
                         + "topic.num.partitions (50 by default) to that number" + restart;
         };
     }
@@ -104,9 +104,9 @@ public final class TopicManagers {
         if (reporting(TopicManagerStatus::isFailure).isEmpty()) {
             return;
         }
-        run.cancellation.poll(
-                Deadline.in(FOR_A_PROBE), () -> reporting(TopicManagerStatus.CHECKING::equals), List::isEmpty);
-        Set<Integer> active = run.kafka.activeBrokers();
+        run.cancellation()
+                .poll(Deadline.in(FOR_A_PROBE), () -> reporting(TopicManagerStatus.CHECKING::equals), List::isEmpty);
+        Set<Integer> active = run.kafka().activeBrokers();
         List<String> failures = failing().stream()
                 .filter(beat -> active.contains(beat.brokerId()))
                 .map(this::explain)
@@ -130,12 +130,12 @@ public final class TopicManagers {
             }
             if (deadline.passed()
                     || late.stream().anyMatch(beat -> beat.topicManager().isFailure())) {
-                throw CommandException.refused(StateChanges.describe(run.state.record())
+                throw CommandException.refused(StateChanges.describe(run.state().record())
                         + ", but tiered data is not served everywhere: "
                         + String.join("; ", late.stream().map(this::explain).toList())
                         + ". Then run 'shelfmark rollback' again");
             }
-            late.forEach(beat -> run.progress.line("waiting: " + describe(beat)));
+            late.forEach(beat -> run.progress().line("waiting: " + describe(beat)));
         }
     }
 
@@ -147,13 +147,16 @@ public final class TopicManagers {
         List<BrokerHeartbeat> first = reporting(such);
         return first.isEmpty()
                 ? first
-                : run.cancellation.poll(Deadline.in(FOR_NEW_HEARTBEATS), () -> reporting(such), List::isEmpty).stream()
+                : run
+                        .cancellation()
+                        .poll(Deadline.in(FOR_NEW_HEARTBEATS), () -> reporting(such), List::isEmpty)
+                        .stream()
                         .filter(beat -> !first.contains(beat))
                         .toList();
     }
 
     private List<BrokerHeartbeat> reporting(Predicate<TopicManagerStatus> such) {
-        return run.administration.heartbeats(run.clusterId).stream()
+        return run.administration().heartbeats(run.clusterId()).stream()
                 .filter(beat -> beat.mode() == Mode.BRIDGE && such.test(beat.topicManager()))
                 .toList();
     }

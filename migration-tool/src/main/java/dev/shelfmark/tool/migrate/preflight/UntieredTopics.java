@@ -33,10 +33,10 @@ public final class UntieredTopics {
     /** Compares the brokers' topics with what has been imported. */
     public UntieredTopics(Migration run) {
         this.run = run;
-        this.offAt = run.context.now();
-        Map<Uuid, TopicInfo> topics = run.kafka.topics();
+        this.offAt = run.now();
+        Map<Uuid, TopicInfo> topics = run.kafka().topics();
         for (ListedPartition partition :
-                run.store.listing().partitions(run.clusterId).beforeEachPage(run.cancellation::check)) {
+                run.store().listing().partitions(run.clusterId()).beforeEachPage(run.cancellation()::check)) {
             TopicInfo topic = topics.get(KafkaMapping.uuid(partition.key().topicId()));
             if (topic == null || !topic.isTieringOff()) {
                 continue;
@@ -47,7 +47,7 @@ public final class UntieredTopics {
                 withLeftovers.add(topic.name());
             }
         }
-        new PartitionSets(run.store, run.cancellation::check)
+        new PartitionSets(run.store(), run.cancellation()::check)
                 .summaries(List.copyOf(stale.keySet()))
                 .forEach((key, summary) -> {
                     if (!StaleOffsets.existIn(summary)) {
@@ -66,8 +66,9 @@ public final class UntieredTopics {
     public void warnBeforeCutover() {
         Set<String> names = names();
         if (!names.isEmpty()) {
-            run.progress.note("leave tiering off for " + String.join(", ", names) + " until the migration is complete,"
-                    + " because Kafka's own manager would not upload the records that are on disk");
+            run.progress()
+                    .note("leave tiering off for " + String.join(", ", names) + " until the migration is complete,"
+                            + " because Kafka's own manager would not upload the records that are on disk");
         }
     }
 
@@ -78,20 +79,21 @@ public final class UntieredTopics {
     public void makeSafe() {
         if (!stale.isEmpty()) {
             withdraw();
-            run.progress.warning("tiering is off for " + String.join(", ", new TreeSet<>(stale.values())) + ". "
-                    + StaleOffsets.KEEP_LOCAL_RECORDS + ". " + TopicRules.MANAGED_TOPICS);
+            run.progress()
+                    .warning("tiering is off for " + String.join(", ", new TreeSet<>(stale.values())) + ". "
+                            + StaleOffsets.KEEP_LOCAL_RECORDS + ". " + TopicRules.MANAGED_TOPICS);
         }
         withLeftovers.forEach(
-                topic -> run.progress.warning("after the migration, " + StaleOffsets.leaveTieringOff(topic)));
+                topic -> run.progress().warning("after the migration, " + StaleOffsets.leaveTieringOff(topic)));
     }
 
     private void withdraw() {
-        run.state.requireUnchangedRecord();
-        try (Workers writers = new Workers(WRITERS, WRITERS, run.cancellation::stopped)) {
+        run.state().requireUnchangedRecord();
+        try (Workers writers = new Workers(WRITERS, WRITERS, run.cancellation()::stopped)) {
             for (PartitionKey key : stale.keySet()) {
                 writers.start(
                         () -> {
-                            StaleOffsets.withdraw(run.store, key, offAt, run.cancellation::check);
+                            StaleOffsets.withdraw(run.store(), key, offAt, run.cancellation()::check);
                             return key;
                         },
                         done -> {});

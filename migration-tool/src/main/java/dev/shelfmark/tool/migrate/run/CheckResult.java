@@ -16,7 +16,7 @@ public final class CheckResult {
 
     /** Prints the obstacles and a verdict, and returns the exit code. */
     public static int print(List<Obstacle> obstacles, Migration run, PrintWriter out) {
-        return print(obstacles, "cluster " + run.clusterId, run.options.output, out, run.progress);
+        return print(obstacles, "cluster " + run.clusterId(), run.options().output, out, run.progress());
     }
 
     /** The same for any subject, with which the verdict begins. */

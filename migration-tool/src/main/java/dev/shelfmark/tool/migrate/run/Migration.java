@@ -16,6 +16,7 @@ import dev.shelfmark.tool.support.cluster.CutoverMarker;
 import dev.shelfmark.tool.support.console.ProgressDisplay;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.ClusterLayout;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -33,19 +34,19 @@ public final class Migration {
     public static final String IF_DATABASE_IS_LOST = "If the database was lost after the cutover, first recover the"
             + " catalogue, because the metadata topic is out of date (docs/guides/recovery.md#the-database-is-older-or-lost)";
 
-    public final Brokers kafka;
-    public final CatalogueStore store;
-    public final StoreAdministration administration;
-    public final MigrationOptions options;
-    public final ProgressDisplay progress;
-    public final String clusterId;
+    private final Brokers kafka;
+    private final CatalogueStore store;
+    private final StoreAdministration administration;
+    private final MigrationOptions options;
+    private final ProgressDisplay progress;
+    private final String clusterId;
 
-    public final ToolContext context;
-    public final Cancellation cancellation;
-    public final StateChanges state;
-    public final TopicAccess topic;
-    public final ClusterIdentity identity;
-    public final AcceptedOffsets acceptedLoss;
+    private final ToolContext context;
+    private final Cancellation cancellation;
+    private final StateChanges state;
+    private final TopicAccess topic;
+    private final ClusterIdentity identity;
+    private final AcceptedOffsets acceptedLoss;
 
     private final Set<Integer> knownBrokers = new TreeSet<>();
 
@@ -70,6 +71,63 @@ public final class Migration {
         this.topic = new TopicAccess(kafka, state, cancellation);
         this.identity = new ClusterIdentity(store, kafka);
         this.acceptedLoss = new AcceptedOffsets(options.acceptedMissing);
+    }
+
+    public Brokers kafka() {
+        return kafka;
+    }
+
+    public CatalogueStore store() {
+        return store;
+    }
+
+    public StoreAdministration administration() {
+        return administration;
+    }
+
+    public MigrationOptions options() {
+        return options;
+    }
+
+    public ProgressDisplay progress() {
+        return progress;
+    }
+
+    public String clusterId() {
+        return clusterId;
+    }
+
+    public ToolContext context() {
+        return context;
+    }
+
+    /** Returns what ends the run at its deadline, or when the operator interrupts it. */
+    public Cancellation cancellation() {
+        return cancellation;
+    }
+
+    /** Returns the cluster's state, and the only way to change it. */
+    public StateChanges state() {
+        return state;
+    }
+
+    /** Returns the access to Kafka's metadata topic. */
+    public TopicAccess topic() {
+        return topic;
+    }
+
+    /** Returns the checks that the brokers and the catalogue belong to the same cluster. */
+    public ClusterIdentity identity() {
+        return identity;
+    }
+
+    /** Returns the account of the missing offsets that the operator has accepted. */
+    public AcceptedOffsets acceptedLoss() {
+        return acceptedLoss;
+    }
+
+    public Instant now() {
+        return context.now();
     }
 
     /**

@@ -28,6 +28,7 @@ public final class TopicAccess {
     /** Describes the metadata topic. Fails if it is missing or compacted. */
     public MetadataTopic describe() {
         MetadataTopic topic = kafka.metadataTopic()
+                .describe()
                 .orElseThrow(() -> CommandException.refused(
                         "the cluster has no topic " + MetadataTopic.NAME + " any more; run the same command again"));
         TopicRules.compaction(topic.settings()).ifPresent(Obstacle::stopIfError);
@@ -43,18 +44,18 @@ public final class TopicAccess {
 
     /** Fails if the client's settings keep a consumer from being created. */
     public void requireConsumer() {
-        kafka.reader().close();
+        kafka.metadataTopic().reader().close();
     }
 
     /** Fails if the client's settings keep a producer from being created. Writes nothing. */
     public void requireProducer() {
-        kafka.write(writer -> {});
+        kafka.metadataTopic().write(writer -> {});
     }
 
     /** Creates the metadata topic of a ready cluster that has none, if {@code --metadata-topic-partitions} was given. */
     public void createIfAsked(MigrationOptions options) {
         Integer partitions = options.metadataTopicPartitions;
-        if (partitions == null || kafka.hasMetadataTopic()) {
+        if (partitions == null || kafka.metadataTopic().exists()) {
             return;
         }
         CutoverMarker.createTopic(kafka, partitions, cancellation::check);

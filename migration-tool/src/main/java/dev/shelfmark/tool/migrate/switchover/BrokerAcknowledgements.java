@@ -79,7 +79,7 @@ final class BrokerAcknowledgements {
      * have written a new one since.
      */
     void poll() {
-        run.administration.heartbeats(run.clusterId).forEach(beat -> seenBefore.put(beat.brokerId(), pulse(beat)));
+        run.administration().heartbeats(run.clusterId()).forEach(beat -> seenBefore.put(beat.brokerId(), pulse(beat)));
     }
 
     /**
@@ -101,14 +101,14 @@ final class BrokerAcknowledgements {
         Map<Integer, BrokerHeartbeat> beats = beats();
         Map<Integer, String> objections = new TreeMap<>();
         // Kafka 3.9 does not list brokers that are down.
-        Map<Integer, Boolean> known = new TreeMap<>(run.kafka.registeredBrokers());
+        Map<Integer, Boolean> known = new TreeMap<>(run.kafka().registeredBrokers());
         run.rememberBrokers(known.keySet());
         run.rememberBrokers(beats.keySet());
         run.knownBrokers().forEach(id -> known.putIfAbsent(id, false));
         known.forEach((id, serves) -> {
             BrokerHeartbeat beat = beats.get(id);
             if (!serves) {
-                if (!run.options.absent.contains(id)) {
+                if (!run.options().absent.contains(id)) {
                     objections.put(id, KafkaRules.brokerDown(id).text());
                 }
             } else {
@@ -143,7 +143,7 @@ final class BrokerAcknowledgements {
             List<Integer> silent = beats().values().stream()
                     .filter(beat -> beat.mode() == Mode.BRIDGE)
                     .map(BrokerHeartbeat::brokerId)
-                    .filter(id -> isSilent(id) && !run.options.absent.contains(id))
+                    .filter(id -> isSilent(id) && !run.options().absent.contains(id))
                     .toList();
             return silent.isEmpty()
                     ? ""
@@ -226,7 +226,7 @@ final class BrokerAcknowledgements {
 
     private Map<Integer, BrokerHeartbeat> beats() {
         Map<Integer, BrokerHeartbeat> beats = new TreeMap<>();
-        run.administration.heartbeats(run.clusterId).forEach(beat -> {
+        run.administration().heartbeats(run.clusterId()).forEach(beat -> {
             beats.put(beat.brokerId(), beat);
             String value = pulse(beat);
             pulses.compute(
@@ -299,8 +299,8 @@ final class BrokerAcknowledgements {
                             .map(Missing::line)
                             .filter(line ->
                                     System.nanoTime() - began > USUAL_NANOS && told.add(line.replaceAll("\\d+ s$", "")))
-                            .forEach(line -> run.progress.line("waiting: " + line));
-                    return run.cancellation.stopped();
+                            .forEach(line -> run.progress().line("waiting: " + line));
+                    return run.cancellation().stopped();
                 });
         if (left.isEmpty()) {
             return;
@@ -308,7 +308,7 @@ final class BrokerAcknowledgements {
         String missing = left.stream().map(Missing::line).collect(Collectors.joining("; "));
         if (isHopeless.test(left)) {
             throw CommandException.refused(missing);
-        } else if (run.cancellation.stopped()) {
+        } else if (run.cancellation().stopped()) {
             throw CommandException.refused("stopped while waiting: " + missing);
         }
         String passed = "the deadline passed: " + missing;
@@ -356,7 +356,7 @@ final class BrokerAcknowledgements {
     private List<Missing> missing(ClusterRecord record, Question question, long waitedNanos) {
         try {
             Map<Integer, BrokerHeartbeat> beats = beats();
-            running = run.kafka.activeBrokers();
+            running = run.kafka().activeBrokers();
             List<Missing> missing = new ArrayList<>();
             running.forEach(id -> {
                 BrokerHeartbeat beat = beats.get(id);
@@ -369,12 +369,12 @@ final class BrokerAcknowledgements {
             });
             if (question == Question.ACKNOWLEDGED) {
                 // If the database has lost our revision, we would wait for acknowledgements in vain.
-                run.state.requireUnchangedRecord();
+                run.state().requireUnchangedRecord();
                 missing.addAll(goneWithoutAcknowledgement(beats, record, waitedNanos));
             }
             return missing;
         } catch (StoreException.Unavailable | StoreException.OutcomeUnknown e) {
-            run.cancellation.delayedBy("retrying: " + e.getMessage());
+            run.cancellation().delayedBy("retrying: " + e.getMessage());
             return List.of(new Missing("the store is not responding: " + e.getMessage(), true, e));
         } catch (CommandException e) {
             e.rethrowUnlessCausedBy(RetriableException.class);
@@ -395,7 +395,7 @@ final class BrokerAcknowledgements {
             long left = beat.lease().plus(MARGIN).toNanos() - waitedNanos;
             boolean hasAcknowledged = acknowledges(beat, record)
                     && !pulse(beat).equals(Objects.requireNonNull(seenAtDrain).get(beat.brokerId()));
-            if (serves || hasAcknowledged || run.options.absent.contains(beat.brokerId())) {
+            if (serves || hasAcknowledged || run.options().absent.contains(beat.brokerId())) {
                 continue;
             }
             String gone = "broker " + beat.brokerId() + " is down or frozen; ";

@@ -51,7 +51,7 @@ public final class ReplicaGuard {
         return new ReplicaGuard(run, Suppliers.memoize(() -> {
             Map<Uuid, String> topics = new HashMap<>();
             for (ListedPartition partition :
-                    run.store.listing().partitions(run.clusterId).beforeEachPage(run.cancellation::check)) {
+                    run.store().listing().partitions(run.clusterId()).beforeEachPage(run.cancellation()::check)) {
                 if (partition.liveSegments() > 0 && !accepted.contains(partition.topicName())) {
                     topics.put(KafkaMapping.uuid(partition.key().topicId()), partition.topicName());
                 }
@@ -73,10 +73,10 @@ public final class ReplicaGuard {
 
     /** Asks all replicas of the tiered topics. A broker that is declared absent cannot be elected, so it need not answer. */
     public Optional<Obstacle> objection() {
-        Map<Uuid, TopicInfo> visible = run.kafka.topics();
+        Map<Uuid, TopicInfo> visible = run.kafka().topics();
         List<String> tiered = TopicInfo.tieredNames(visible.values());
         ReplicaSurvey survey = ReplicaSurvey.of(
-                run.kafka, tiered, partition -> !run.options.acceptedLate.contains(partition.toString()), known);
+                run.kafka(), tiered, partition -> !run.options().acceptedLate.contains(partition.toString()), known);
         List<Replica> late = survey.late();
         known = Set.copyOf(late);
         if (!late.isEmpty()) {
@@ -89,10 +89,10 @@ public final class ReplicaGuard {
                                     + late.get(0).partition() + ".",
                             whileDown(survey)
                                     + "Before you continue, replace all other late replicas:\nshelfmark replicas --cure"
-                                    + run.options.brokers.forShelfmark())));
+                                    + run.options().brokers.forShelfmark())));
         }
         List<Replica> unexamined = survey.unexamined().stream()
-                .filter(replica -> !run.options.absent.contains(replica.broker()))
+                .filter(replica -> !run.options().absent.contains(replica.broker()))
                 .toList();
         if (unexamined.isEmpty()) {
             return hiddenBeside(visible.keySet());
@@ -112,7 +112,7 @@ public final class ReplicaGuard {
     private String whileDown(ReplicaSurvey survey) {
         return survey.late().stream()
                 .flatMap(late -> survey.assignment(late.partition()).replicas().stream())
-                .filter(run.options.absent::contains)
+                .filter(run.options().absent::contains)
                 .findFirst()
                 .map(broker -> "Start broker " + broker
                         + ", or if it is gone for good, reassign its replicas as this command shows. ")

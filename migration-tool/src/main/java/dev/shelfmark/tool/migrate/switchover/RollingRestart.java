@@ -110,10 +110,10 @@ final class RollingRestart {
     }
 
     private Map<Integer, Status> readStatuses(Map<Integer, String> objections, Map<Integer, BrokerHeartbeat> beats) {
-        ClusterLayout layout = run.kafka.layout();
+        ClusterLayout layout = run.kafka().layout();
         Set<Integer> running = Sets.filter(layout.knownBrokers(), layout::isRunning);
         Set<Integer> objected = new TreeSet<>(Sets.intersection(running, objections.keySet()));
-        Map<Integer, Config> settings = run.kafka.brokerSettings(objected);
+        Map<Integer, Config> settings = run.kafka().brokerSettings(objected);
 
         Map<Integer, Status> statuses = new TreeMap<>();
         objections.forEach((id, objection) -> statuses.put(
@@ -186,7 +186,7 @@ final class RollingRestart {
         if (late.isPresent()) {
             return late.get().asReasonFor("do not restart any broker").text();
         }
-        ClusterLayout layout = run.kafka.layout();
+        ClusterLayout layout = run.kafka().layout();
         Set<Integer> absent = Sets.difference(layout.brokersOutOfSync(), statuses.keySet());
         Optional<String> shortage = absent.isEmpty() ? Optional.empty() : shortage(layout, statuses);
         if (shortage.isPresent()) {

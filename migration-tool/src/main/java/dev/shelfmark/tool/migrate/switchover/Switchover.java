@@ -91,14 +91,14 @@ public final class Switchover {
      * @throws CommandException before a rollback, as soon as a broker cannot start Kafka's own manager
      */
     public boolean awaitBrokers() {
-        Deadline timeout = Deadline.in(run.options.wait);
+        Deadline timeout = Deadline.in(run.options().wait);
         List<String> told = List.of();
         for (List<String> objections = objections(); !objections.isEmpty(); objections = objections()) {
             if (route.to() == ClusterState.BRIDGED) {
                 new TopicManagers(run).requireStartable();
             }
             if (!objections.equals(told)) {
-                objections.forEach(run.progress::line);
+                objections.forEach(run.progress()::line);
                 told = objections;
             }
             if (timeout.passed()) {
@@ -118,17 +118,18 @@ public final class Switchover {
         Deadline deadline = Deadline.in(FOR_HEARTBEATS);
         try {
             brokers.poll();
-            run.cancellation.pause(Cancellation.POLL);
-            Map<Integer, String> objections = run.cancellation.poll(
-                    deadline,
-                    () -> {
-                        run.state.requireUnchangedRecord();
-                        return brokers.objections(run.state.record());
-                    },
-                    Map::isEmpty);
+            run.cancellation().pause(Cancellation.POLL);
+            Map<Integer, String> objections = run.cancellation()
+                    .poll(
+                            deadline,
+                            () -> {
+                                run.state().requireUnchangedRecord();
+                                return brokers.objections(run.state().record());
+                            },
+                            Map::isEmpty);
             // A copy's command may have begun while the original was down, and the original's brokers would now agree.
             if (objections.isEmpty()) {
-                run.identity.requireNoSecondCluster(run.context.now());
+                run.identity().requireNoSecondCluster(run.now());
                 return List.of();
             }
             // A restarting broker can look like a second cluster, so here a sign is only a reason to wait.
@@ -145,7 +146,7 @@ public final class Switchover {
             if (!CommandException.isRetriable(e)) {
                 throw e;
             }
-            run.cancellation.pause(Cancellation.POLL);
+            run.cancellation().pause(Cancellation.POLL);
             return List.of("waiting: " + e.getMessage() + brokers.silentBrokers());
         }
     }
@@ -155,22 +156,23 @@ public final class Switchover {
      * asked only for the preparation.
      */
     public boolean moveWhenAllowed(Work work) {
-        long accepted = run.acceptedLoss.count();
+        long accepted = run.acceptedLoss().count();
         String notYet = "the cluster is still " + StateMeaning.name(route.from()) + "; to " + route.step() + ", run "
                 + (route.to() == ClusterState.BRIDGED ? "'shelfmark clean' to delete any orphans, and then '" : "'")
                 + route.command() + (accepted == 0 ? "" : " --accept-missing-offsets " + accepted) + " --yes'";
-        if (run.options.prepareOnly) {
+        if (run.options().prepareOnly) {
             work.postpone();
-            run.progress.next("every broker is ready, and " + notYet);
+            run.progress().next("every broker is ready, and " + notYet);
             return false;
         }
-        if (!run.options.yes) {
-            run.progress.line("Every broker is ready. Uploads and remote deletions will pause for a few seconds, while"
-                    + " producers and consumers continue.");
-            run.progress.line("Type 'yes' to " + route.step() + " now, or anything else to stop:");
-            String answer = run.context
+        if (!run.options().yes) {
+            run.progress()
+                    .line("Every broker is ready. Uploads and remote deletions will pause for a few seconds, while"
+                            + " producers and consumers continue.");
+            run.progress().line("Type 'yes' to " + route.step() + " now, or anything else to stop:");
+            String answer = run.context()
                     .keyboard()
-                    .flatMap(keyboard -> keyboard.readLine(FOR_AN_ANSWER, run.cancellation::stopped))
+                    .flatMap(keyboard -> keyboard.readLine(FOR_AN_ANSWER, run.cancellation()::stopped))
                     .orElse("");
             if (!answer.strip().equalsIgnoreCase("yes")) {
                 work.postpone();
@@ -186,37 +188,39 @@ public final class Switchover {
 
     /** Performs the switchover. The cluster may already be draining, if an earlier run was interrupted. */
     public void move(Work work) {
-        run.topic.requireUsable();
-        boolean isResumed = run.state.record().state() == route.draining();
+        run.topic().requireUsable();
+        boolean isResumed = run.state().record().state() == route.draining();
         // Uploads pause even if the answer to this write never arrives.
         long began = System.nanoTime();
-        Deadline deadline = run.cancellation.endIn(run.options.deadline());
-        run.state.move(route.draining(), route.command());
-        ClusterRecord drained = run.state.record();
-        run.progress.line(StateMeaning.name(route.draining())
-                + ": uploads and remote deletions pause now. The command will give up if this takes more than "
-                + run.options.deadline().toSeconds() + " s");
+        Deadline deadline = run.cancellation().endIn(run.options().deadline());
+        run.state().move(route.draining(), route.command());
+        ClusterRecord drained = run.state().record();
+        run.progress()
+                .line(StateMeaning.name(route.draining())
+                        + ": uploads and remote deletions pause now. The command will give up if this takes more than "
+                        + run.options().deadline().toSeconds() + " s");
         try {
             brokers.await(drained, deadline);
-            run.progress.line("all brokers have stopped writing metadata");
+            run.progress().line("all brokers have stopped writing metadata");
             work.finish();
             // A broker may have joined meanwhile, or may have restarted without the plugin, so every broker must write
             // another heartbeat.
             brokers.await(drained, deadline);
-            run.cancellation.check();
+            run.cancellation().check();
             // Start a new deadline, because giving up from here on would pause uploads even longer.
-            run.cancellation.endIn(run.options.deadline());
+            run.cancellation().endIn(run.options().deadline());
             work.commit();
-            run.state.move(route.to(), route.command());
+            run.state().move(route.to(), route.command());
         } catch (RuntimeException e) {
             throw givenUp(work, e);
         }
-        run.progress.line(String.format(
-                Locale.ROOT,
-                "%s: uploads were paused for %.1f s%s",
-                StateMeaning.name(route.to()),
-                (System.nanoTime() - began) / 1e9,
-                isResumed ? " of this run, and since an earlier run began the pause" : ""));
+        run.progress()
+                .line(String.format(
+                        Locale.ROOT,
+                        "%s: uploads were paused for %.1f s%s",
+                        StateMeaning.name(route.to()),
+                        (System.nanoTime() - began) / 1e9,
+                        isResumed ? " of this run, and since an earlier run began the pause" : ""));
     }
 
     /**
@@ -230,14 +234,14 @@ public final class Switchover {
 
     /** Fails unless every running broker uses the source of truth to which this run has moved the cluster. */
     public void confirm() {
-        String state = StateChanges.describe(run.state.record());
+        String state = StateChanges.describe(run.state().record());
         String source = route.to() == ClusterState.READY ? "the catalogue" : "Kafka's own manager";
         try {
             // Allow twice the deadline, because its default is one minute, and in a ready cluster a broker writes only
             // one heartbeat a minute.
             brokers.awaitServing(
-                    run.state.record(),
-                    run.cancellation.endIn(run.options.deadline().multipliedBy(2)));
+                    run.state().record(),
+                    run.cancellation().endIn(run.options().deadline().multipliedBy(2)));
         } catch (CommandException e) {
             throw CommandException.as(
                     e,
@@ -246,10 +250,12 @@ public final class Switchover {
                                     state + ", but not every broker uses " + source + ": " + e.getMessage()
                                             + ". Check its settings and its log (docs/guides/migration.md#the-cutover-marker)"));
         }
-        run.progress.line(state + "; every running broker uses " + source);
+        run.progress().line(state + "; every running broker uses " + source);
         for (int broker : brokers.notRunning()) {
-            run.progress.warning("broker " + broker
-                    + " is down or frozen, so it could not confirm the change. Only start it again with the plugin");
+            run.progress()
+                    .warning(
+                            "broker " + broker
+                                    + " is down or frozen, so it could not confirm the change. Only start it again with the plugin");
         }
     }
 
@@ -273,8 +279,9 @@ public final class Switchover {
         Optional<String> refusal = fault ? Optional.empty() : refusal();
         String reason = fault
                 ? "internal error: " + failure
-                : refusal.orElseGet(
-                        () -> failure.getMessage() + brokers.silentBrokers() + run.cancellation.adviceOn(failure));
+                : refusal.orElseGet(() -> failure.getMessage()
+                        + brokers.silentBrokers()
+                        + run.cancellation().adviceOn(failure));
         String previous = StateMeaning.name(route.from());
         String nextStep = refusal.isPresent()
                 ? ""
@@ -285,8 +292,8 @@ public final class Switchover {
                 return CommandException.as(failure, reason + nextStep);
             }
             // A failover may already have returned the cluster to its previous state.
-            if (!run.state.stored().equals(Optional.of(route.from()))) {
-                run.state.move(route.from(), "gave up: " + reason);
+            if (!run.state().stored().equals(Optional.of(route.from()))) {
+                run.state().move(route.from(), "gave up: " + reason);
             }
         } catch (RuntimeException e) {
             return CommandException.as(

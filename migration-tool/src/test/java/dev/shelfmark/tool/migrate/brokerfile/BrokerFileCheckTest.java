@@ -32,8 +32,12 @@ final class BrokerFileCheckTest extends MigratingCluster {
     BrokerFileCheckTest(@TempDir Path directory) throws IOException {
         super(directory);
         machine = new BrokerMachine(directory, shell);
-        int partitions =
-                shell.brokers.metadataTopic().orElseThrow().partitions().size();
+        int partitions = shell.brokers
+                .metadataTopic()
+                .describe()
+                .orElseThrow()
+                .partitions()
+                .size();
         machine.settings.putAll(Map.of(PARTITIONS, Integer.toString(partitions), PROTOCOL, "SASL_SSL"));
         shell.brokers.settings.put(1, Map.of(LISTENER, "INTERNAL", PROTOCOL, ""));
     }

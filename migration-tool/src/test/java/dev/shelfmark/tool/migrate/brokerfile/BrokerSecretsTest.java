@@ -53,7 +53,7 @@ final class BrokerSecretsTest {
         Files.writeString(directory.resolve("meta.properties"), "cluster.id=" + Shell.CLUSTER);
         shell = new Shell(directory);
         ServiceLoader.load(StoreProvider.class).forEach(shell.providers::add);
-        shell.brokers.createMetadataTopic(3, (short) 1);
+        shell.brokers.metadataTopic().create(3, (short) 1);
         broker.put("log.dirs", directory.toString());
         broker.put(BrokerInstructions.TIERING, "true");
         broker.put(BrokerInstructions.CLASS_NAME, BrokerInstructions.PLUGIN_CLASS);

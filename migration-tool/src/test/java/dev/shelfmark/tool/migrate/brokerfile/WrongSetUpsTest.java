@@ -168,7 +168,7 @@ final class WrongSetUpsTest {
         SetUp() throws IOException {
             shell.environment.clear();
             ServiceLoader.load(StoreProvider.class).forEach(shell.providers::add);
-            shell.brokers.createMetadataTopic(3, (short) 1);
+            shell.brokers.metadataTopic().create(3, (short) 1);
             broker.remove("rlmm.config.memory.url");
             broker.put(BrokerInstructions.CLASS_PATH, machine.plugin("dev.shelfmark.jdbc.JdbcStoreProvider"));
             broker.put("rlmm.config.store", "jdbc");

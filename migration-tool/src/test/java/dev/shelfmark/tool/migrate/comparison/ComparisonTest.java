@@ -287,7 +287,7 @@ public final class ComparisonTest {
                         .hasValueLessThan(100);
 
                 MemoryBrokers emptyTopic = new MemoryBrokers(ImportFixture.CLUSTER, 1);
-                emptyTopic.createMetadataTopic(1, (short) 1);
+                emptyTopic.metadataTopic().create(1, (short) 1);
                 requests.set(0);
                 Rollbacks.of(catalogue.migration(emptyTopic)).exportAndCompare(catalogue.verification(emptyTopic));
                 assertThat(emptyTopic.size()).isEqualTo(topic.size());

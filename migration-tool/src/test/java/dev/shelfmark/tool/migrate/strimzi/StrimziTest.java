@@ -287,10 +287,11 @@ final class StrimziTest extends MigratingCluster {
 
         assertThat(rollback(strimzi, "--metadata-topic-partitions=50").exits(2).err())
                 .contains("expect 5");
-        assertThat(shell.brokers.hasMetadataTopic()).isFalse();
+        assertThat(shell.brokers.metadataTopic().exists()).isFalse();
 
         rollback(strimzi).exits(0);
         assertThat(now().state()).isEqualTo(ClusterState.BRIDGED);
-        assertThat(shell.brokers.metadataTopic().orElseThrow().partitions()).hasSize(5);
+        assertThat(shell.brokers.metadataTopic().describe().orElseThrow().partitions())
+                .hasSize(5);
     }
 }

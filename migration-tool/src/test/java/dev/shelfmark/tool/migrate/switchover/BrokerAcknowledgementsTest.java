@@ -40,50 +40,53 @@ final class BrokerAcknowledgementsTest {
     }
 
     private void beat(int broker, ClusterRecord acknowledged) {
-        run.store.heartbeat(new BrokerHeartbeat(
-                ImportFixture.CLUSTER,
-                broker,
-                "process",
-                ++beats,
-                BrokerHeartbeat.Mode.BRIDGE,
-                "1.0",
-                acknowledged.state(),
-                acknowledged.revision(),
-                Duration.ofHours(1),
-                Instant.EPOCH,
-                ""));
+        run.store()
+                .heartbeat(new BrokerHeartbeat(
+                        ImportFixture.CLUSTER,
+                        broker,
+                        "process",
+                        ++beats,
+                        BrokerHeartbeat.Mode.BRIDGE,
+                        "1.0",
+                        acknowledged.state(),
+                        acknowledged.revision(),
+                        Duration.ofHours(1),
+                        Instant.EPOCH,
+                        ""));
     }
 
     private void othersBeat() {
-        IntStream.of(1, 2, 3).filter(id -> id != straggler).forEach(id -> beat(id, run.state.record()));
+        IntStream.of(1, 2, 3)
+                .filter(id -> id != straggler)
+                .forEach(id -> beat(id, run.state().record()));
     }
 
     private Set<Integer> objectors() {
         acknowledgements.poll();
         othersBeat();
-        return acknowledgements.objections(run.state.record()).keySet();
+        return acknowledgements.objections(run.state().record()).keySet();
     }
 
     @Test
     void withoutThePluginOrWithoutANewHeartbeatOrWhileItIsDown() {
         assertThat(objectors()).containsExactly(straggler);
 
-        beat(straggler, run.state.record());
+        beat(straggler, run.state().record());
         assertThat(objectors()).containsExactly(straggler);
 
         kafka.registered.put(straggler, false);
         assertThat(objectors()).containsExactly(straggler);
 
-        run.options.absent.add(straggler);
+        run.options().absent.add(straggler);
         assertThat(objectors()).isEmpty();
     }
 
     @Test
     void untilItHasAcknowledgedTheDrainOrItsLeaseHasExpired() {
-        beat(straggler, run.state.record());
-        run.state.move(ClusterState.DRAINING_TO_READY, "test");
+        beat(straggler, run.state().record());
+        run.state().move(ClusterState.DRAINING_TO_READY, "test");
         othersBeat();
-        Runnable await = () -> acknowledgements.await(run.state.record(), Deadline.in(Duration.ZERO));
+        Runnable await = () -> acknowledgements.await(run.state().record(), Deadline.in(Duration.ZERO));
 
         assertThatThrownBy(await::run).hasMessageContaining("broker " + straggler + " has not acknowledged");
 

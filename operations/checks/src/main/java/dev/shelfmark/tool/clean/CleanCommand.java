@@ -14,6 +14,7 @@ import dev.shelfmark.tool.support.cli.TopicCopy;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.KafkaRelease;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Objects;
@@ -89,7 +90,7 @@ public final class CleanCommand extends ToolCommand {
         try (CheckSession session = new CheckSession(options, target(), context(), out(), progress())) {
             ConsistencyChecker checker = session.connectForChanges();
             Brokers brokers = Objects.requireNonNull(session.brokers());
-            brokers.requireReleaseFor("'shelfmark clean'");
+            KafkaRelease.requireFor("'shelfmark clean'", brokers);
             if (checker.state() != ClusterState.BRIDGED) {
                 clean(session, checker, new CleanScope.Ready(session.listing()), work);
                 return;

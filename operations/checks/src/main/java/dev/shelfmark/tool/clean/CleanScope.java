@@ -21,7 +21,18 @@ sealed interface CleanScope {
     List<Finding> select(List<Finding> ofObjects);
 
     /** The catalogue is the source of truth, so the rules alone decide. */
-    record Ready(CatalogueListing listing) implements CleanScope {
+    final class Ready implements CleanScope {
+        private final CatalogueListing listing;
+
+        Ready(CatalogueListing listing) {
+            this.listing = listing;
+        }
+
+        @Override
+        public CatalogueListing listing() {
+            return listing;
+        }
+
         @Override
         public ClusterState state() {
             return ClusterState.READY;
@@ -37,7 +48,18 @@ sealed interface CleanScope {
      * Kafka's metadata topic is the source of truth. It can lose records unnoticed, so a segment's absence from the topic
      * proves nothing, and only the objects of retired rows may go.
      */
-    record Bridged(BridgedListing listing) implements CleanScope {
+    final class Bridged implements CleanScope {
+        private final BridgedListing listing;
+
+        Bridged(BridgedListing listing) {
+            this.listing = listing;
+        }
+
+        @Override
+        public CatalogueListing listing() {
+            return listing;
+        }
+
         @Override
         public ClusterState state() {
             return ClusterState.BRIDGED;

@@ -28,15 +28,18 @@ final class AimedReads {
 
     ReadProbe read(Brokers brokers, Probes.Target target, StandingGroups.Aim aim, Set<Integer> spared, Instant now) {
         // A negative timestamp would ask Kafka for something else.
-        ReadProbe probe = brokers.probe(aim.partition(), Math.max(aim.newestMs(), ReadProbe.FIRST), spared);
+        ReadProbe probe = brokers.reads().probe(aim.partition(), Math.max(aim.newestMs(), ReadProbe.FIRST), spared);
         boolean missed = probe.result() == ReadProbe.Result.NOT_FOUND
                 || (probe.result() == ReadProbe.Result.READ && probe.offset() < aim.startOffset());
         if (!missed || now.isBefore(nextFetchAt)) {
             return probe;
         }
         long offset = Math.max(aim.committed(), aim.startOffset());
-        FetchProbe fetch = brokers.fetch(
-                new TopicIdPartition(KafkaMapping.uuid(target.place().key().topicId()), aim.partition()), offset);
+        FetchProbe fetch = brokers.reads()
+                .fetch(
+                        new TopicIdPartition(
+                                KafkaMapping.uuid(target.place().key().topicId()), aim.partition()),
+                        offset);
         if (fetch.result() == FetchProbe.Result.UNKNOWN) {
             nextFetchAt = now.plus(PAUSE_AFTER_UNKNOWN);
             log.note("cannot tell whether the group " + aim.group() + " can read on in "

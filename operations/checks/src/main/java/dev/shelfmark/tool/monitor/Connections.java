@@ -79,13 +79,15 @@ final class Connections implements AutoCloseable {
             String clusterId = brokers.clusterId();
             Checkers checkers = new Checkers(filter, brokers, options, context, quietProgress());
             if (stores == null) {
-                return check.apply(checkers.ofCopy(clusterId, currentCopy(brokers.hasMetadataTopic()), null));
+                return check.apply(checkers.ofCopy(
+                        clusterId, currentCopy(brokers.metadataTopic().exists()), null));
             }
             StoreHandle store = stores.get();
             try {
                 CatalogueListing listing = selection.openListing(store);
                 if (store.whyOutdated(clusterId, brokers).isPresent()) {
-                    return check.apply(checkers.ofCopy(clusterId, currentCopy(brokers.hasMetadataTopic()), store));
+                    return check.apply(checkers.ofCopy(
+                            clusterId, currentCopy(brokers.metadataTopic().exists()), store));
                 }
                 dropCopy();
                 return check.apply(checkers.of(clusterId, store, listing));

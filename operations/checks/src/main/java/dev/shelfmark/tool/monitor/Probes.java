@@ -342,13 +342,13 @@ final class Probes implements Job, AutoCloseable {
                 : positions.getOrDefault(partition, ProbePositions.NONE).next(target.log(), now);
         long[] tries = timestamps.limit(kafka4 ? TIMESTAMPS_PER_PROBE : 1).toArray();
         for (long sinceMs : tries) {
-            ReadProbe probe = cluster.probe(partition, sinceMs, sparedUntil.keySet());
+            ReadProbe probe = cluster.reads().probe(partition, sinceMs, sparedUntil.keySet());
             if (probe.result() != ReadProbe.Result.NOT_FOUND) {
                 return probe;
             }
         }
         positions.computeIfPresent(partition, (unused, known) -> known.withMiss(!kafka4 && tries.length > 0));
-        return cluster.probe(partition, ReadProbe.FIRST, sparedUntil.keySet());
+        return cluster.reads().probe(partition, ReadProbe.FIRST, sparedUntil.keySet());
     }
 
     /** Whether probes are on, and paused for no broker. */

@@ -79,7 +79,7 @@ final class CopyProbe {
                 .toList();
         boolean isAnyRefused = false;
         for (PartitionLog log : candidates) {
-            ReadProbe probe = brokers.probe(log.partition(), ReadProbe.FIRST, Set.of());
+            ReadProbe probe = brokers.reads().probe(log.partition(), ReadProbe.FIRST, Set.of());
             // The leader may have changed in the meantime.
             if (probe.result() == ReadProbe.Result.READ && acknowledged.contains(probe.leader())) {
                 return Optional.of(probe);

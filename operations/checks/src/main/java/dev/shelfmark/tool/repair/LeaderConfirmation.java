@@ -56,7 +56,9 @@ final class LeaderConfirmation {
     }
 
     private List<FetchProbe> askForEnds(Gap gap) {
-        return List.of(brokers.fetch(gap.partition(), gap.start()), brokers.fetch(gap.partition(), gap.last()));
+        return List.of(
+                brokers.reads().fetch(gap.partition(), gap.start()),
+                brokers.reads().fetch(gap.partition(), gap.last()));
     }
 
     /** A leader that passes the gap returns records too, but only those after it. */
@@ -70,8 +72,8 @@ final class LeaderConfirmation {
         return tiered != null
                 && LongStream.of(gap.end(), gap.start() - 1)
                         .filter(offset -> offset >= 0)
-                        .anyMatch(
-                                offset -> brokers.fetch(gap.partition(), offset).firstOffset() < tiered.localStart());
+                        .anyMatch(offset ->
+                                brokers.reads().fetch(gap.partition(), offset).firstOffset() < tiered.localStart());
     }
 
     private static CommandException unconfirmed(Gap gap, String why) {

@@ -92,7 +92,7 @@ final class MarkerRepair {
         requireImported(cluster, brokers);
         requireAllBrokersOnCatalogue(cluster, brokers);
         Optional<Integer> newTopic =
-                brokers.hasMetadataTopic() ? Optional.empty() : Optional.of(partitionsOfNewTopic(brokers));
+                brokers.metadataTopic().exists() ? Optional.empty() : Optional.of(partitionsOfNewTopic(brokers));
         try {
             newTopic.ifPresent(partitions -> CutoverMarker.createTopic(brokers, partitions, checker::requireRunning));
             write(cluster, brokers);
@@ -164,6 +164,7 @@ final class MarkerRepair {
                     "this login lacks Write on the topic " + MetadataTopic.NAME + ". " + Acls.ADVICE);
         }
         MetadataTopic topic = brokers.metadataTopic()
+                .describe()
                 .orElseThrow(() -> CommandException.refused("the brokers do not know the topic yet"));
         // A rollback may still be running if a failover has lost its note in the cluster's record. Moving from ready to
         // ready raises the revision, which makes that rollback stop.

@@ -243,7 +243,7 @@ final class OfflineRepair implements Repair {
                 () -> havePaused(active, recovery) || checker.refusals().isCatalogueRefused())) {
             return;
         }
-        if (brokers.hasMetadataTopic()) {
+        if (brokers.metadataTopic().exists()) {
             throw staysPaused("not every broker uses this database, and some may still write to Kafka's metadata"
                     + " topic. Restart those brokers with the plugin. If the cluster has never used a catalogue, set its state"
                     + " to importing and run 'shelfmark migrate'");

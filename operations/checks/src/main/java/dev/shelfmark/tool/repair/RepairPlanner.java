@@ -17,6 +17,7 @@ import dev.shelfmark.tool.support.console.Formats;
 import dev.shelfmark.tool.support.console.Shell;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.kafka.KafkaRelease;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -142,8 +143,8 @@ final class RepairPlanner {
         if (checker.refusals().isCatalogueRefused()) {
             return;
         }
-        brokers.requireReleaseFor("'shelfmark repair'");
-        if (!brokers.hasMetadataTopic()) {
+        KafkaRelease.requireFor("'shelfmark repair'", brokers);
+        if (!brokers.metadataTopic().exists()) {
             return;
         }
         ClusterIdentity identity = new ClusterIdentity(session.store().store(), brokers);

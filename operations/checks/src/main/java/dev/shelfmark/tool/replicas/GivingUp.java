@@ -78,7 +78,7 @@ final class GivingUp {
         long refused = partition.start() - 1;
         // The epochs often begin with the disk, so the first attempt is just before it.
         for (long offset = served - 1; offset > refused; offset = refused + (served - refused) / 2) {
-            switch (kafka.fetch(partition.id(), offset).result()) {
+            switch (kafka.reads().fetch(partition.id(), offset).result()) {
                 // A leader passes a gap only if it has an epoch there.
                 case SERVED, PASSED -> served = offset;
                 case OUT_OF_RANGE -> refused = offset;

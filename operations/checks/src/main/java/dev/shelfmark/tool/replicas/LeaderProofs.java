@@ -58,7 +58,7 @@ final class LeaderProofs {
         if (timeouts.count(partition.leader()) >= MOST_TIMEOUTS) {
             return Optional.of(Setback.notServed(partition, offset, "its reads of other partitions have timed out"));
         }
-        FetchProbe answer = brokers.fetch(partition.id(), offset);
+        FetchProbe answer = brokers.reads().fetch(partition.id(), offset);
         if (answer.result() == Result.SERVED
                 || (answer.result() == Result.PASSED && !mayHoldLastCopy(partition, answer))) {
             proven.add(leaderOf(partition));

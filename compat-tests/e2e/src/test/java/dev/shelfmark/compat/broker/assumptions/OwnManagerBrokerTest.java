@@ -87,7 +87,8 @@ final class OwnManagerBrokerTest {
                                 .anyMatch(name -> name.contains(READING_THREAD)));
                 prepare("write the cutover marker", () -> {
                     try (Brokers brokers = connect(own.cluster())) {
-                        CutoverMarker.put(brokers, brokers.metadataTopic().orElseThrow(), () -> {});
+                        CutoverMarker.put(
+                                brokers, brokers.metadataTopic().describe().orElseThrow(), () -> {});
                     }
                 });
                 assertStopsReading(broker);
@@ -234,6 +235,7 @@ final class OwnManagerBrokerTest {
     private static List<RemoteLogMetadata> readWithoutLoss(TestCluster cluster) {
         try (Brokers brokers = connect(cluster)) {
             MetadataTopic topic = brokers.metadataTopic()
+                    .describe()
                     .orElseThrow(() -> new AssertionError("there is no topic " + MetadataTopic.NAME));
             assertThat(topic.settings().cleanupPolicy())
                     .as("the cleanup.policy of %s", MetadataTopic.NAME)

@@ -224,7 +224,7 @@ class LoginBrokerTest {
             // What a cutover would meet if the limit were lowered at the last moment.
             KafkaConnection connection = new KafkaConnection(cluster.securedBootstrapServers(), Utils.loadProps(login));
             try (KafkaBrokers brokers = new KafkaBrokers(connection, notice -> {})) {
-                assertThatThrownBy(() -> brokers.write(topic -> {
+                assertThatThrownBy(() -> brokers.metadataTopic().write(topic -> {
                             for (int partition = 0; partition < 3; partition++) {
                                 topic.accept(partition, new byte[300]);
                             }
@@ -237,7 +237,7 @@ class LoginBrokerTest {
     private static boolean mayCreateMetadataTopic(TestCluster cluster, String login) throws IOException {
         KafkaConnection connection = new KafkaConnection(cluster.securedBootstrapServers(), Utils.loadProps(login));
         try (KafkaBrokers brokers = new KafkaBrokers(connection, notice -> {})) {
-            return brokers.mayCreateMetadataTopic();
+            return brokers.metadataTopic().mayCreate();
         }
     }
 

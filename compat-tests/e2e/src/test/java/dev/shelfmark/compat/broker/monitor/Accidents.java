@@ -575,12 +575,14 @@ public final class Accidents {
     private static void reportDeletionToKafka(TieredTopic topic, RemoteLogSegmentId segment) {
         KafkaConnection connection = new KafkaConnection(topic.cluster().bootstrapServers(), new Properties());
         try (Brokers kafka = new KafkaBrokers(connection, notice -> {})) {
-            int partition = kafka.metadataTopic().orElseThrow().partitionOf(segment.topicIdPartition());
-            kafka.write(writer -> Stream.of(
-                            RemoteLogSegmentState.DELETE_SEGMENT_STARTED, RemoteLogSegmentState.DELETE_SEGMENT_FINISHED)
-                    .map(state -> new RemoteLogSegmentMetadataUpdate(
-                            segment, System.currentTimeMillis(), Optional.empty(), state, 1))
-                    .forEach(event -> writer.accept(partition, new RemoteLogMetadataSerde().serialize(event))));
+            int partition = kafka.metadataTopic().describe().orElseThrow().partitionOf(segment.topicIdPartition());
+            kafka.metadataTopic()
+                    .write(writer -> Stream.of(
+                                    RemoteLogSegmentState.DELETE_SEGMENT_STARTED,
+                                    RemoteLogSegmentState.DELETE_SEGMENT_FINISHED)
+                            .map(state -> new RemoteLogSegmentMetadataUpdate(
+                                    segment, System.currentTimeMillis(), Optional.empty(), state, 1))
+                            .forEach(event -> writer.accept(partition, new RemoteLogMetadataSerde().serialize(event))));
         }
     }
 

@@ -67,7 +67,7 @@ class HiddenGroupsBrokerTest {
             Set<TopicPartition> asked = Set.of(orders);
 
             grant(cluster, ResourceType.TOPIC, "orders", AclOperation.DESCRIBE);
-            soon(() -> assertThat(brokers.fetch(id, 0).detail()).contains("lacks Read on the topic"));
+            soon(() -> assertThat(brokers.reads().fetch(id, 0).detail()).contains("lacks Read on the topic"));
             assertThat(groups.list(asked).whyIncomplete().orElseThrow()).contains(OffsetsTopic.NAME);
 
             grant(cluster, ResourceType.TOPIC, OffsetsTopic.NAME, AclOperation.DESCRIBE);
@@ -86,8 +86,8 @@ class HiddenGroupsBrokerTest {
 
             grant(cluster, ResourceType.GROUP, "billing", AclOperation.READ);
             grant(cluster, ResourceType.TOPIC, "orders", AclOperation.READ);
-            soon(() -> assertThat(brokers.fetch(id, 0).result()).isEqualTo(FetchProbe.Result.SERVED));
-            assertThat(brokers.fetch(id, MARKER).result()).isEqualTo(FetchProbe.Result.SERVED);
+            soon(() -> assertThat(brokers.reads().fetch(id, 0).result()).isEqualTo(FetchProbe.Result.SERVED));
+            assertThat(brokers.reads().fetch(id, MARKER).result()).isEqualTo(FetchProbe.Result.SERVED);
             assertThat(groups.move(billing, Map.of(orders, 2L))).isTrue();
             assertThat(groups.list(asked).groups().get(0).offsets()).containsEntry(orders, 2L);
         }

@@ -718,7 +718,7 @@ class RestoreBrokerTest {
         Properties login = new Properties();
         login.putAll(cluster.clientSettings());
         try (Brokers kafka = new KafkaBrokers(new KafkaConnection(cluster.bootstrapServers(), login), line -> {})) {
-            MetadataTopic topic = kafka.metadataTopic().orElseThrow();
+            MetadataTopic topic = kafka.metadataTopic().describe().orElseThrow();
             assertThat(topic.partitions()).hasSize(MetadataTopic.DEFAULT_PARTITIONS);
             assertThat(CutoverMarker.count(kafka, topic)).isEqualTo(MetadataTopic.DEFAULT_PARTITIONS);
             assertThat(topic.records()).isEqualTo(MetadataTopic.DEFAULT_PARTITIONS);

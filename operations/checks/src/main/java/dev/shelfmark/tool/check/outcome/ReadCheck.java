@@ -115,7 +115,8 @@ public final class ReadCheck {
         if (sources.isUnanswered(log.partition())) {
             return ReadProbe.of(log.partition(), ReadProbe.FIRST, log.leader(), ReadProbe.Result.NOTHING_TO_READ);
         }
-        ReadProbe probe = Objects.requireNonNull(sources.brokers()).probe(log.partition(), ReadProbe.FIRST, spared);
+        ReadProbe probe =
+                Objects.requireNonNull(sources.brokers()).reads().probe(log.partition(), ReadProbe.FIRST, spared);
         if (probe.mayOccupyLeader()) {
             spared.add(probe.leader());
         } else if (probe.result() == ReadProbe.Result.NOTHING_TO_READ) {

@@ -66,7 +66,7 @@ final class LocalSearch {
                     + ", which no client can read. Ask again once that segment has been tiered or deleted");
         }
         try {
-            brokers.scanUntil(log, record -> evidence.judge(record, () -> "on the leader's disk"), step);
+            brokers.reads().scanUntil(log, record -> evidence.judge(record, () -> "on the leader's disk"), step);
         } catch (CommandException e) {
             if (e.exitCode() != ExitCode.KAFKA) {
                 throw e;

@@ -48,7 +48,8 @@ final class FirstMarker {
     private boolean writeUnlessPresent(ClusterRecord record) {
         MarkerStatus status = MarkerStatus.read(target.administration(), target.listing(), record, kafka);
         boolean isMissing = status.kind() == MarkerStatus.Kind.MISSING;
-        if (status.kind() == MarkerStatus.Kind.NEVER_WRITTEN || (isMissing && !kafka.hasMetadataTopic())) {
+        if (status.kind() == MarkerStatus.Kind.NEVER_WRITTEN
+                || (isMissing && !kafka.metadataTopic().exists())) {
             return createMarkedTopic(record);
         }
         if (isMissing && !CutoverMarker.topicHasHistory(kafka)) {

@@ -23,6 +23,7 @@ import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.KafkaClients;
 import dev.shelfmark.tool.support.kafka.KafkaConnection;
+import dev.shelfmark.tool.support.kafka.KafkaRelease;
 import dev.shelfmark.tool.support.listing.CatalogueReader;
 import dev.shelfmark.tool.support.listing.InspectCommand;
 import java.nio.charset.StandardCharsets;
@@ -193,7 +194,7 @@ public final class RestoreTopicCommand extends InspectCommand {
 
     private DeletedTopic findDeleted(CatalogueReader catalogue) {
         try (Brokers cluster = context().brokers().connect(brokerOptions().required())) {
-            cluster.requireReleaseFor("'shelfmark restore topic'");
+            KafkaRelease.requireFor("'shelfmark restore topic'", cluster);
             Sources.Wanted wanted = new Sources.Wanted(deletedSince, uploadedBefore);
             Sources sources = DeletedTopic.findSources(catalogue, cluster, filter(), wanted, context(), progress());
             return DeletedTopic.of(sources, spec(), progress());

@@ -271,6 +271,7 @@ public final class ClusterIdentity {
     public Optional<String> whyOtherMetadataTopic() {
         Set<String> imported = importedTopicIds();
         return brokers.metadataTopic()
+                .describe()
                 .filter(topic -> !imported.isEmpty()
                         && !imported.contains(topic.id().toString())
                         && CutoverMarker.hasOnlyMetadata(brokers, topic))

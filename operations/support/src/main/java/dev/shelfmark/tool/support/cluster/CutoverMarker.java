@@ -68,7 +68,7 @@ public final class CutoverMarker {
 
     private static int countAt(Brokers kafka, MetadataTopic topic, ToLongFunction<Offsets> position) {
         List<MetadataRecord> found = new ArrayList<>();
-        try (MetadataReader reader = kafka.reader()) {
+        try (MetadataReader reader = kafka.metadataTopic().reader()) {
             for (Offsets offsets : topic.partitions()) {
                 long from = position.applyAsLong(offsets);
                 long end = Math.min(from + 1, offsets.end());
@@ -83,7 +83,7 @@ public final class CutoverMarker {
      * not a cutover marker.
      */
     public static boolean topicMayBeInUse(Brokers kafka) {
-        MetadataTopic topic = kafka.metadataTopic().orElse(null);
+        MetadataTopic topic = kafka.metadataTopic().describe().orElse(null);
         if (topic == null) {
             return false;
         }
@@ -95,7 +95,11 @@ public final class CutoverMarker {
 
     /** Whether the topic holds metadata, or has ever held any. */
     public static boolean topicHasHistory(Brokers kafka) {
-        return kafka.metadataTopic().filter(topic -> topic.removed() > 0).isPresent() || topicMayBeInUse(kafka);
+        return kafka.metadataTopic()
+                        .describe()
+                        .filter(topic -> topic.removed() > 0)
+                        .isPresent()
+                || topicMayBeInUse(kafka);
     }
 
     /**
@@ -104,6 +108,7 @@ public final class CutoverMarker {
      */
     public static Optional<String> expiryWarning(Brokers kafka) {
         return kafka.metadataTopic()
+                .describe()
                 .flatMap(topic -> MetadataTopic.whyRecordsExpire(topic.settings()))
                 .map(why -> "the cutover marker will not last, because " + why + ". " + MetadataTopic.RETENTION_ADVICE);
     }
@@ -118,6 +123,7 @@ public final class CutoverMarker {
             Brokers kafka, Optional<Integer> newTopic, ClusterRecords records, ClusterRecord cluster) {
         newTopic.ifPresent(partitions -> createTopic(kafka, partitions, () -> {}));
         MetadataTopic topic = kafka.metadataTopic()
+                .describe()
                 .orElseThrow(() -> CommandException.kafka("the brokers do not know the new topic yet", null));
         put(kafka, topic, () -> {
             if (!records.get(cluster.clusterId()).equals(cluster)) {
@@ -133,7 +139,7 @@ public final class CutoverMarker {
      *     rollback
      */
     public static void put(Brokers kafka, MetadataTopic topic, Runnable beforeEach) {
-        kafka.write(writer -> {
+        kafka.metadataTopic().write(writer -> {
             for (Offsets offsets : topic.partitions()) {
                 beforeEach.run();
                 writer.accept(offsets.partition(), TEXT.getBytes(StandardCharsets.US_ASCII));
@@ -148,7 +154,7 @@ public final class CutoverMarker {
      */
     public static void createTopic(Brokers kafka, int partitions, Runnable checkCancelled) {
         int running = kafka.activeBrokers().size();
-        kafka.createMetadataTopic(partitions, (short) Math.min(MOST_REPLICAS, running));
+        kafka.metadataTopic().create(partitions, (short) Math.min(MOST_REPLICAS, running));
         Deadline.in(FOR_A_NEW_TOPIC).await(POLL, () -> {
             checkCancelled.run();
             return isKnown(kafka);
@@ -157,7 +163,7 @@ public final class CutoverMarker {
 
     private static boolean isKnown(Brokers kafka) {
         try {
-            return kafka.metadataTopic().isPresent();
+            return kafka.metadataTopic().describe().isPresent();
         } catch (CommandException e) {
             // Describing the topic fails until all brokers know it. If the failure lasts, the caller's next request
             // will report it.

@@ -142,7 +142,7 @@ public record MarkerStatus(Kind kind, String text, @Nullable String whyExpires) 
             return unreadable("a partition of " + MetadataTopic.NAME
                     + " has no leader (docs/guides/blocked-migration.md#replace-the-topic)");
         }
-        MetadataTopic topic = brokers.metadataTopic().orElse(null);
+        MetadataTopic topic = brokers.metadataTopic().describe().orElse(null);
         if (topic == null) {
             return NO_TOPIC;
         }

@@ -3,17 +3,11 @@ package dev.shelfmark.tool.support.kafka;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import dev.shelfmark.retry.Deadline;
-import dev.shelfmark.tool.support.failure.CommandException;
-import dev.shelfmark.tool.support.kafka.Unknown.Cause;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Config;
@@ -23,12 +17,15 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/** A Kafka cluster, as seen by an operator's client. Every call has a time limit. */
+/**
+ * A Kafka cluster, as seen by an operator's client: its brokers, its topics and their offsets. Other subjects have clients
+ * of their own, such as {@link #metadataTopic} and {@link #groups}. Every call has a time limit.
+ */
 public interface Brokers extends Leaders, AutoCloseable {
 
     /**
      * Makes all later calls, including writes, give up at this deadline, give or take a second. A
-     * later {@link #reader} gives up if it receives nothing for the remaining time, but waits for at least ten seconds.
+     * later {@link MetadataTopicClient#reader} gives up if it receives nothing for the remaining time, but waits for at least ten seconds.
      *
      * @param deadline null to remove an earlier one
      */
@@ -36,9 +33,6 @@ public interface Brokers extends Leaders, AutoCloseable {
 
     /** Returns the id of the cluster that the brokers form. */
     String clusterId();
-
-    /** The topic of Kafka's own manager; empty only if the brokers say that it does not exist. */
-    Optional<MetadataTopic> metadataTopic();
 
     /** All topics that this login may see, by id. */
     Map<Uuid, TopicInfo> topics();
@@ -76,40 +70,6 @@ public interface Brokers extends Leaders, AutoCloseable {
     /** The partitions that have no leader, among the tiered topics that this login may see. */
     Set<TopicIdPartition> leaderlessTieredPartitions();
 
-    /**
-     * Says which brokers are older than Kafka 3.9, and so too old for the plugin; empty if none is known to be. Brokers do
-     * not report their version, so we ask each one that leads a partition for an offset that only 3.9 and later know.
-     *
-     * @param task what needs the plugin, such as "a migration"
-     */
-    default Optional<String> whyTooOldFor(String task, ClusterLayout layout) {
-        Map<Integer, TopicPartition> oneLedByEach = new TreeMap<>();
-        layout.topics()
-                .forEach(topic ->
-                        topic.partitions().forEach((name, each) -> oneLedByEach.putIfAbsent(each.leader(), name)));
-        var answers = askLeaders(Set.copyOf(oneLedByEach.values()), OffsetKind.LATEST_TIERED);
-        oneLedByEach
-                .values()
-                .removeIf(partition ->
-                        !Objects.requireNonNull(answers.get(partition)).is(Cause.TOO_OLD));
-        List<String> old = oneLedByEach.keySet().stream().map(String::valueOf).toList();
-        if (old.isEmpty()) {
-            return Optional.empty();
-        }
-        String who = old.size() == 1 ? "broker " + old.get(0) + " runs" : "brokers " + String.join(", ", old) + " run";
-        return Optional.of(task + " needs Kafka 3.9 or newer, but " + who + " an older release");
-    }
-
-    /**
-     * Fails if a broker is too old for the plugin. A command that needs the plugin calls this first, because its other
-     * refusals, such as "the cluster is not registered", would suggest steps that cannot work on such a cluster.
-     */
-    default void requireReleaseFor(String task) {
-        whyTooOldFor(task, layout()).ifPresent(why -> {
-            throw CommandException.refused(why);
-        });
-    }
-
     /** Returns the {@link #tiered} offsets of the wanted {@link #tieredPartitions}, unless their topic has been deleted since. */
     default Map<TopicIdPartition, TieredOffsets> tieredOffsets(Predicate<TopicIdPartition> wanted) {
         return Answer.required(
@@ -144,23 +104,6 @@ public interface Brokers extends Leaders, AutoCloseable {
     /** Looks up the first record at or after a time. Its offset and timestamp are -1 if there is none. */
     Answer<ListOffsetsResultInfo> firstRecordSince(TopicPartition partition, long timestampMs);
 
-    /**
-     * Reads the records on a leader's disk, including aborted ones, until one of them is what the caller looks
-     * for. Needs Read on the topic.
-     *
-     * @param step runs after each fetch, and may throw to stop
-     */
-    void scanUntil(PartitionLog log, Predicate<DatedOffset> isFound, Runnable step);
-
-    /**
-     * Asks a partition's leader to read the first tiered record since a time. The read occupies one of the threads
-     * that consumers need, so callers should send one probe at a time, and skip any leader that
-     * {@linkplain ReadProbe#mayOccupyLeader may still be busy} with an earlier one.
-     *
-     * @param spared brokers that must not be asked
-     */
-    ReadProbe probe(TopicPartition partition, long sinceMs, Set<Integer> spared);
-
     /** Whether {@code metadata.version} shows that every broker runs Kafka 4.0 or newer. */
     boolean runKafka4();
 
@@ -183,50 +126,20 @@ public interface Brokers extends Leaders, AutoCloseable {
      */
     Map<Integer, Config> brokerSettings(Set<Integer> brokers);
 
-    /** Returns the client that asks single replicas, including followers. */
-    Replicas replicas();
-
     /** Returns the brokers, the replica assignments and this login's ACLs. Works while partitions have no leader. */
     ClusterLayout layout();
 
-    /** Returns whether the metadata topic exists. Works while its partitions have no leader. */
-    boolean hasMetadataTopic();
+    /** Returns the client for the topic of Kafka's own manager. */
+    MetadataTopicClient metadataTopic();
 
-    /** Asks a partition's leader for an offset, as a consumer would. Needs Read on the topic. */
-    FetchProbe fetch(TopicIdPartition partition, long offset);
+    /** Returns the client that has the leaders read records. */
+    RecordReads reads();
+
+    /** Returns the client that asks single replicas, including followers. */
+    Replicas replicas();
 
     /** Returns the groups that consume from these brokers. */
     Groups groups();
-
-    /** Creates a reader of the metadata topic. */
-    MetadataReader reader();
-
-    /**
-     * Writes records without a key to the metadata topic, as Kafka's own manager does, and waits until all in-sync
-     * replicas have them.
-     *
-     * @param writing is called once, and passes the records to the {@link Writer} in the order in which to write them
-     */
-    void write(Consumer<Writer> writing);
-
-    /** Takes a record's partition and value. */
-    interface Writer extends BiConsumer<Integer, byte[]> {
-
-        /** Waits until all records so far are written. */
-        default void flush() {}
-    }
-
-    /** Deletes the metadata topic's records before the given offset in each partition, on all live replicas. */
-    void deleteBefore(Map<Integer, Long> offsets);
-
-    /**
-     * Creates the metadata topic as Kafka's own manager would: not tiered, not compacted, with unlimited retention.
-     * Does nothing if it exists.
-     */
-    void createMetadataTopic(int partitions, short replicationFactor);
-
-    /** Returns whether this login's ACLs let it create the metadata topic. Creates nothing. */
-    boolean mayCreateMetadataTopic();
 
     @Override
     void close();

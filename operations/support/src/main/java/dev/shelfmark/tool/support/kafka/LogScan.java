@@ -11,6 +11,10 @@ import org.apache.kafka.common.errors.TimeoutException;
 
 /** Reads a range of one partition with a consumer, and fails if the brokers stop sending. */
 public final class LogScan {
+
+    /** How long a reader usually waits for a broker that sends nothing. */
+    static final Duration STALL = Duration.ofSeconds(60);
+
     private static final Duration POLL = Duration.ofMillis(200);
 
     private LogScan() {}

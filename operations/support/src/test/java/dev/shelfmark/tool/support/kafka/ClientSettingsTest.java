@@ -72,7 +72,7 @@ final class ClientSettingsTest {
 
         try (Brokers brokers = new KafkaBrokers(connection(tuning), line -> {})) {
             CREATED.get().clear();
-            brokers.write(writer -> {});
+            brokers.metadataTopic().write(writer -> {});
         }
 
         assertThat(CREATED.get()).hasSize(1);

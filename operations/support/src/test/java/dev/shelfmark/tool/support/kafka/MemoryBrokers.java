@@ -283,17 +283,6 @@ public final class MemoryBrokers implements Brokers {
         return clusterId;
     }
 
-    @Override
-    public Optional<MetadataTopic> metadataTopic() {
-        if (hasMetadataTopic() && metadataLeader == null) {
-            throw CommandException.kafka("the brokers did not list the offsets of " + MetadataTopic.NAME, null);
-        }
-        Optional<MetadataTopic> topic =
-                described.isPresent() || (size() == 0 && !created) ? described : Optional.of(upTo(Long.MAX_VALUE));
-        onDescribed.run();
-        return topic;
-    }
-
     /** Gives a partition a log, and makes the other answers about the partition and its topic agree with it. */
     public void putLog(TopicIdPartition partition, PartitionLog log) {
         logs.put(partition, log);
@@ -475,31 +464,6 @@ public final class MemoryBrokers implements Brokers {
     public boolean kafka4 = true;
 
     @Override
-    public ReadProbe probe(TopicPartition partition, long sinceMs, Set<Integer> spared) {
-        PartitionLog log = logOf(partition).orElse(null);
-        if (timesOut(Set.of(partition), OffsetKind.LOCAL_START)) {
-            return ReadProbe.of(partition, sinceMs, -1, ReadProbe.Result.NOTHING_TO_READ);
-        }
-        if (log == null || !log.hasRemoteOnlyRecords() || spared.contains(log.leader())) {
-            return ReadProbe.of(partition, sinceMs, log == null ? -1 : log.leader(), ReadProbe.Result.NOTHING_TO_READ);
-        }
-        NavigableSet<Long> dates = timestamps.getOrDefault(partition, new TreeSet<>());
-        long offset = Math.max(
-                Math.max(log.start(), firstOffsetInASegment),
-                dates.headSet(sinceMs).size());
-        if (offset >= log.localStart()) {
-            return ReadProbe.of(partition, sinceMs, log.leader(), ReadProbe.Result.NOT_FOUND);
-        }
-        ReadProbe.Result result = lostOffsets.test(offset) ? ReadProbe.Result.FAILED : probeResults.apply(partition);
-        long timestampMs = dates.stream().skip(offset).findFirst().orElse(-1L);
-        ReadProbe probe = result == ReadProbe.Result.READ
-                ? new ReadProbe(partition, sinceMs, log.leader(), result, offset, timestampMs)
-                : ReadProbe.of(partition, sinceMs, log.leader(), result);
-        probes.add(probe);
-        return probe;
-    }
-
-    @Override
     public boolean runKafka4() {
         return kafka4;
     }
@@ -565,18 +529,6 @@ public final class MemoryBrokers implements Brokers {
     public final ListMultimap<TopicPartition, DatedOffset> localRecords = ArrayListMultimap.create();
 
     @Override
-    public void scanUntil(PartitionLog log, Predicate<DatedOffset> isFound, Runnable step) {
-        if (denied.contains(AclOperation.READ)) {
-            throw CommandException.kafka("this login may not read " + log.partition(), null);
-        }
-        for (DatedOffset record : localRecords.get(log.partition())) {
-            if (isFound.test(record)) {
-                return;
-            }
-        }
-    }
-
-    @Override
     public Map<Integer, Boolean> registeredBrokers() {
         onRegistered.run();
         return registered;
@@ -611,7 +563,7 @@ public final class MemoryBrokers implements Brokers {
                 layoutOf(id, topic.name(), LED_PARTITIONS, leader, replicas),
                 EnumSet.allOf(AclOperation.class),
                 topic)));
-        if (hasMetadataTopic()) {
+        if (metadataTopic().exists()) {
             Set<AclOperation> allowed = EnumSet.complementOf(denied);
             TopicInfo settings = allowed.contains(AclOperation.DESCRIBE_CONFIGS) ? upTo(0).settings() : null;
             all.add(new ClusterLayout.Topic(
@@ -629,7 +581,7 @@ public final class MemoryBrokers implements Brokers {
         }
         TopicStatus.Presence absence =
                 denied.contains(AclOperation.DESCRIBE) ? TopicStatus.Presence.HIDDEN : TopicStatus.Presence.GONE;
-        TopicStatus.Presence presence = hasMetadataTopic() ? TopicStatus.Presence.PRESENT : absence;
+        TopicStatus.Presence presence = metadataTopic().exists() ? TopicStatus.Presence.PRESENT : absence;
         return new ClusterLayout(Map.copyOf(registered), all, presence, hidden.isEmpty());
     }
 
@@ -646,19 +598,13 @@ public final class MemoryBrokers implements Brokers {
     }
 
     @Override
-    public boolean hasMetadataTopic() {
-        return described.isPresent() || size() > 0 || created;
+    public MetadataTopicClient metadataTopic() {
+        return new Topic();
     }
 
     @Override
-    public FetchProbe fetch(TopicIdPartition partition, long offset) {
-        FetchProbe.Result result = fetches.apply(partition.topicPartition(), offset);
-        long first = switch (result) {
-            case SERVED -> offset;
-            case PASSED -> passesTo;
-            default -> Long.MAX_VALUE;
-        };
-        return new FetchProbe(result, first, "the test says so");
+    public RecordReads reads() {
+        return new Reads();
     }
 
     @Override
@@ -667,47 +613,117 @@ public final class MemoryBrokers implements Brokers {
     }
 
     @Override
-    public MetadataReader reader() {
-        return new MetadataReader(new KafkaConnection("memory:1", new Properties()), new Reader(), stall);
-    }
-
-    @Override
-    public void write(Consumer<Writer> writing) {
-        if (rejectsProducer) {
-            throw CommandException.usage("the producer's settings are wrong");
-        }
-        writing.accept((partition, value) -> {
-            onChange.run();
-            write(partition, value);
-        });
-    }
-
-    @Override
-    public void deleteBefore(Map<Integer, Long> offsets) {
-        offsets.forEach((partition, offset) -> {
-            onChange.run();
-            starts.merge(partition, offset, Math::max);
-        });
-    }
-
-    @Override
-    public void createMetadataTopic(int count, short replicationFactor) {
-        if (count != partitions.size()) {
-            throw new IllegalArgumentException("this cluster was made for " + partitions.size() + " partitions");
-        }
-        if (!mayCreateMetadataTopic()) {
-            throw CommandException.refused("the brokers do not let this login create the topic");
-        }
-        created = true;
-    }
-
-    @Override
-    public boolean mayCreateMetadataTopic() {
-        return !denied.contains(AclOperation.CREATE);
-    }
-
-    @Override
     public void close() {}
+
+    private final class Topic implements MetadataTopicClient {
+        @Override
+        public Optional<MetadataTopic> describe() {
+            if (exists() && metadataLeader == null) {
+                throw CommandException.kafka("the brokers did not list the offsets of " + MetadataTopic.NAME, null);
+            }
+            Optional<MetadataTopic> topic =
+                    described.isPresent() || (size() == 0 && !created) ? described : Optional.of(upTo(Long.MAX_VALUE));
+            onDescribed.run();
+            return topic;
+        }
+
+        @Override
+        public boolean exists() {
+            return described.isPresent() || size() > 0 || created;
+        }
+
+        @Override
+        public MetadataReader reader() {
+            return new MetadataReader(new KafkaConnection("memory:1", new Properties()), new Reader(), stall);
+        }
+
+        @Override
+        public void write(Consumer<Writer> writing) {
+            if (rejectsProducer) {
+                throw CommandException.usage("the producer's settings are wrong");
+            }
+            writing.accept((partition, value) -> {
+                onChange.run();
+                MemoryBrokers.this.write(partition, value);
+            });
+        }
+
+        @Override
+        public void deleteBefore(Map<Integer, Long> offsets) {
+            offsets.forEach((partition, offset) -> {
+                onChange.run();
+                starts.merge(partition, offset, Math::max);
+            });
+        }
+
+        @Override
+        public void create(int count, short replicationFactor) {
+            if (count != partitions.size()) {
+                throw new IllegalArgumentException("this cluster was made for " + partitions.size() + " partitions");
+            }
+            if (!mayCreate()) {
+                throw CommandException.refused("the brokers do not let this login create the topic");
+            }
+            created = true;
+        }
+
+        @Override
+        public boolean mayCreate() {
+            return !denied.contains(AclOperation.CREATE);
+        }
+    }
+
+    private final class Reads implements RecordReads {
+        @Override
+        public ReadProbe probe(TopicPartition partition, long sinceMs, Set<Integer> spared) {
+            PartitionLog log = logOf(partition).orElse(null);
+            if (timesOut(Set.of(partition), OffsetKind.LOCAL_START)) {
+                return ReadProbe.of(partition, sinceMs, -1, ReadProbe.Result.NOTHING_TO_READ);
+            }
+            if (log == null || !log.hasRemoteOnlyRecords() || spared.contains(log.leader())) {
+                return ReadProbe.of(
+                        partition, sinceMs, log == null ? -1 : log.leader(), ReadProbe.Result.NOTHING_TO_READ);
+            }
+            NavigableSet<Long> dates = timestamps.getOrDefault(partition, new TreeSet<>());
+            long offset = Math.max(
+                    Math.max(log.start(), firstOffsetInASegment),
+                    dates.headSet(sinceMs).size());
+            if (offset >= log.localStart()) {
+                return ReadProbe.of(partition, sinceMs, log.leader(), ReadProbe.Result.NOT_FOUND);
+            }
+            ReadProbe.Result result =
+                    lostOffsets.test(offset) ? ReadProbe.Result.FAILED : probeResults.apply(partition);
+            long timestampMs = dates.stream().skip(offset).findFirst().orElse(-1L);
+            ReadProbe probe = result == ReadProbe.Result.READ
+                    ? new ReadProbe(partition, sinceMs, log.leader(), result, offset, timestampMs)
+                    : ReadProbe.of(partition, sinceMs, log.leader(), result);
+            probes.add(probe);
+            return probe;
+        }
+
+        @Override
+        public void scanUntil(PartitionLog log, Predicate<DatedOffset> isFound, Runnable step) {
+            if (denied.contains(AclOperation.READ)) {
+                throw CommandException.kafka("this login may not read " + log.partition(), null);
+            }
+            for (DatedOffset record : localRecords.get(log.partition())) {
+                if (isFound.test(record)) {
+                    return;
+                }
+            }
+        }
+
+        @Override
+        public FetchProbe fetch(TopicIdPartition partition, long offset) {
+            FetchProbe.Result result = fetches.apply(partition.topicPartition(), offset);
+            long first = switch (result) {
+                case SERVED -> offset;
+                case PASSED -> passesTo;
+                default -> Long.MAX_VALUE;
+            };
+            return new FetchProbe(result, first, "the test says so");
+        }
+    }
 
     private final class Reader extends MockConsumer<byte[], byte[]> {
         Reader() {
@@ -716,7 +732,7 @@ public final class MemoryBrokers implements Brokers {
 
         @Override
         public synchronized Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> asked) {
-            Map<Integer, Long> ends = metadataTopic().orElseThrow().ends();
+            Map<Integer, Long> ends = metadataTopic().describe().orElseThrow().ends();
             return asked.stream()
                     .collect(Collectors.toMap(
                             partition -> partition,

@@ -39,7 +39,7 @@ class MetadataReaderTest {
     @Test
     void slowCallerDoesNotCountAsSilentBrokers() {
         List<Long> offsets = new ArrayList<>();
-        brokers.reader().read(0, 0, 3, (records, now) -> {
+        brokers.metadataTopic().reader().read(0, 0, 3, (records, now) -> {
             records.forEach(record -> offsets.add(record.offset()));
             pause(STALL.multipliedBy(2));
         });
@@ -48,7 +48,7 @@ class MetadataReaderTest {
 
     @Test
     void silentBrokersTimeOut() {
-        assertThatThrownBy(() -> brokers.reader().read(0, 0, 4, (records, now) -> {}))
+        assertThatThrownBy(() -> brokers.metadataTopic().reader().read(0, 0, 4, (records, now) -> {}))
                 .isInstanceOf(CommandException.class)
                 .hasMessageContaining("still has records to read at offset 3.");
         assertThat(empty).isGreaterThan(3);

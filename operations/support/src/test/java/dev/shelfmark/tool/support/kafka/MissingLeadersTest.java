@@ -79,7 +79,9 @@ final class MissingLeadersTest {
     @Test
     void aDeletionOfRecordsWaitsInTheSameWay() {
         try (Brokers brokers = connect(SHORT_MS)) {
-            assertFails(() -> brokers.deleteBefore(Map.of(0, 1L)), "there is no leader for __remote_log_metadata-0");
+            assertFails(
+                    () -> brokers.metadataTopic().deleteBefore(Map.of(0, 1L)),
+                    "there is no leader for __remote_log_metadata-0");
         }
     }
 
@@ -89,7 +91,7 @@ final class MissingLeadersTest {
             brokers.clusterId();
             brokers.endBy(Deadline.in(Duration.ofMillis(SHORT_MS)));
 
-            assertFails(brokers::metadataTopic, "there is no leader for __remote_log_metadata-0");
+            assertFails(brokers.metadataTopic()::describe, "there is no leader for __remote_log_metadata-0");
         }
     }
 

@@ -93,7 +93,7 @@ final class StaleMetadataTest {
         try (Brokers brokers = connect(60_000)) {
             other.close();
 
-            assertThat(brokers.hasMetadataTopic()).isFalse();
+            assertThat(brokers.metadataTopic().exists()).isFalse();
         }
     }
 

@@ -108,8 +108,8 @@ class UnreachableBrokersTest {
         KafkaConnection connection = new KafkaConnection("127.0.0.1:1", properties(Map.of(key, value)));
 
         try (Brokers cluster = new KafkaBrokers(connection, line -> {})) {
-            cluster.reader().close();
-            cluster.write(topic -> {});
+            cluster.metadataTopic().reader().close();
+            cluster.metadataTopic().write(topic -> {});
         }
         assertThat(connection.settings()).containsEntry(key, value);
     }
@@ -124,8 +124,8 @@ class UnreachableBrokersTest {
                         new KafkaConnection("127.0.0.1:" + silent.getLocalPort(), new Properties()), line -> {})) {
             brokers.endBy(Deadline.in(Duration.ofSeconds(2)));
             assertGivenUp(brokers::registeredBrokers, "did not answer a client with security.protocol=PLAINTEXT");
-            assertGivenUp(brokers::metadataTopic);
-            assertGivenUp(() -> brokers.write(topic -> topic.accept(0, new byte[1])));
+            assertGivenUp(brokers.metadataTopic()::describe);
+            assertGivenUp(() -> brokers.metadataTopic().write(topic -> topic.accept(0, new byte[1])));
         }
     }
 
