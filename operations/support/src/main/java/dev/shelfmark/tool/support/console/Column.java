@@ -81,7 +81,8 @@ public record Column<R>(String name, String title, Function<R, @Nullable Object>
         return text(getter.apply(row));
     }
 
-    private static String text(@Nullable Object value) {
+    /** Like {@link #exact}, for a value that has already been taken from its row. */
+    static String text(@Nullable Object value) {
         if (value == null || isPlain(value)) {
             return Objects.toString(value, "");
         } else if (value instanceof List<?> list) {

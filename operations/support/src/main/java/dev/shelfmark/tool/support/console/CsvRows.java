@@ -2,9 +2,12 @@ package dev.shelfmark.tool.support.console;
 
 import dev.shelfmark.tool.support.console.Column.Form;
 import java.io.PrintWriter;
+import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
-import java.util.function.Function;
+import java.util.Objects;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Prints a table as CSV, in the form of RFC 4180. */
 final class CsvRows<R> implements RowWriter<R> {
@@ -17,39 +20,60 @@ final class CsvRows<R> implements RowWriter<R> {
 
     private final List<Column<R>> columns;
     private final PrintWriter out;
-    private final StringBuilder line = new StringBuilder();
     private boolean hasHeader;
+
+    /** The last row's values and their cells. Most columns of a long listing repeat their value, and keep their cell. */
+    private final @Nullable Object[] values;
+
+    private final String[] cells;
 
     CsvRows(List<Column<R>> columns, PrintWriter out) {
         this.columns = columns;
         this.out = out;
+        this.values = new Object[columns.size()];
+        this.cells = new String[columns.size()];
+        Arrays.fill(cells, "");
     }
 
     @Override
     public void add(R row) {
         if (!hasHeader) {
             hasHeader = true;
-            print(Column::name);
+            printHeader();
         }
-        print(column -> column.exact(row));
+        for (int i = 0; i < cells.length; i++) {
+            Column<R> column = columns.get(i);
+            Object value = column.getter().apply(row);
+            if (!Objects.equals(value, values[i])) {
+                values[i] = value;
+                cells[i] = cell(column, value);
+            }
+        }
+        print(cells);
     }
 
     @Override
     public void end(boolean isEmpty, boolean isComplete) {
         if (isEmpty && isComplete) {
-            print(Column::name);
+            printHeader();
         }
     }
 
-    private void print(Function<Column<R>, String> texts) {
-        line.setLength(0);
-        for (Column<R> column : columns) {
-            String text = texts.apply(column);
-            append(isFormula(text) && !column.is(Form.GENERATED) ? "'" + text : text);
-            line.append(',');
+    private void printHeader() {
+        print(columns.stream().map(column -> cell(column, column.name())).toArray(String[]::new));
+    }
+
+    private void print(String[] ofLine) {
+        out.write(String.join(",", ofLine) + "\r\n");
+    }
+
+    private static String cell(Column<?> column, @Nullable Object value) {
+        String text = Column.text(value);
+        if (value instanceof Number || value instanceof Instant) {
+            return text;
         }
-        line.setLength(line.length() - 1);
-        out.write(line.append("\r\n").toString());
+        String inert = isFormula(text) && !column.is(Form.GENERATED) ? "'" + text : text;
+        return needsQuotes(inert) ? '"' + inert.replace("\"", "\"\"") + '"' : inert;
     }
 
     /** Nearly all values begin with a letter or a digit, and are spared the regular expression. */
@@ -67,13 +91,5 @@ final class CsvRows<R> implements RowWriter<R> {
             }
         }
         return false;
-    }
-
-    private void append(String text) {
-        if (needsQuotes(text)) {
-            line.append('"').append(text.replace("\"", "\"\"")).append('"');
-        } else {
-            line.append(text);
-        }
     }
 }

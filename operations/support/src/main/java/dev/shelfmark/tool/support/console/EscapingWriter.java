@@ -41,7 +41,7 @@ public sealed class EscapingWriter extends PrintWriter permits MessageWriter {
 
     private static String escape(String text, boolean keepLayout) {
         int plain = 0;
-        while (plain < text.length() && isPlain(text.charAt(plain), keepLayout)) {
+        while (plain < text.length() && isPlain(text, plain, keepLayout)) {
             plain++;
         }
         if (plain == text.length()) {
@@ -50,7 +50,7 @@ public sealed class EscapingWriter extends PrintWriter permits MessageWriter {
         StringBuilder safe = new StringBuilder(text.length()).append(text, 0, plain);
         for (int i = plain; i < text.length(); i++) {
             char c = text.charAt(i);
-            if (isPlain(c, keepLayout) || (keepLayout && text.startsWith("\r\n", i))) {
+            if (isPlain(text, i, keepLayout)) {
                 safe.append(c);
             } else {
                 safe.append("\\u").append(HexFormat.of().toHexDigits(c));
@@ -59,9 +59,10 @@ public sealed class EscapingWriter extends PrintWriter permits MessageWriter {
         return safe.toString();
     }
 
-    private static boolean isPlain(char c, boolean keepLayout) {
+    private static boolean isPlain(String text, int index, boolean keepLayout) {
+        char c = text.charAt(index);
         if (c < ' ') {
-            return keepLayout && (c == '\n' || c == '\t');
+            return keepLayout && (c == '\n' || c == '\t' || text.startsWith("\r\n", index));
         }
         return c <= '~' || !(Character.isISOControl(c) || Character.getType(c) == Character.FORMAT);
     }

@@ -2,11 +2,13 @@ package dev.shelfmark.tool.support.console;
 
 import com.google.common.collect.Comparators;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeFormatterBuilder;
+import java.time.temporal.ChronoField;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -21,8 +23,6 @@ public final class Formats {
     static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-    private static final DateTimeFormatter EXACT =
-            new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
     private static final Instant FIRST = Instant.parse("0001-01-01T00:00:00Z");
     private static final Instant LAST = Instant.parse("9999-12-31T23:59:59.999Z");
 
@@ -73,7 +73,26 @@ public final class Formats {
      * and sort as text. Later years do occur, because some producers send microseconds as a record's timestamp.
      */
     public static String exact(Instant instant) {
-        return EXACT.format(Comparators.max(FIRST, Comparators.min(instant, LAST)));
+        // A DateTimeFormatter would take a fifth of the time of a long listing.
+        Instant shown = Comparators.max(FIRST, Comparators.min(instant, LAST));
+        LocalDateTime time = LocalDateTime.ofEpochSecond(shown.getEpochSecond(), 0, ZoneOffset.UTC);
+        byte[] text = "0000-00-00T00:00:00.000Z".getBytes(StandardCharsets.ISO_8859_1);
+        putDigits(time.getYear(), text, 4);
+        putDigits(time.getMonthValue(), text, 7);
+        putDigits(time.getDayOfMonth(), text, 10);
+        putDigits(time.getHour(), text, 13);
+        putDigits(time.getMinute(), text, 16);
+        putDigits(time.getSecond(), text, 19);
+        putDigits(shown.get(ChronoField.MILLI_OF_SECOND), text, 23);
+        return new String(text, StandardCharsets.ISO_8859_1);
+    }
+
+    /** Writes a number so that its last digit stands just before {@code end}. */
+    private static void putDigits(int number, byte[] text, int end) {
+        int at = end;
+        for (int rest = number; rest > 0; rest /= 10) {
+            text[--at] = (byte) ('0' + rest % 10);
+        }
     }
 
     /** The day of an instant in UTC. */

@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -42,6 +44,31 @@ final class ExportsTest {
     void aTimeOnAWholeMinuteKeepsItsZerosAndNoneIsRoundedUp() {
         assertThat(Formats.exact(Instant.EPOCH)).isEqualTo("1970-01-01T00:00:00.000Z");
         assertThat(Formats.exact(Instant.EPOCH.minusNanos(1))).isEqualTo("1969-12-31T23:59:59.999Z");
+    }
+
+    @Test
+    void timesAreWrittenAsTheJdkWritesThem() {
+        DateTimeFormatter jdk = new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
+        long first = Instant.parse("0001-01-01T00:00:00Z").toEpochMilli();
+        long end = Instant.parse("9999-12-31T23:59:59.999Z").toEpochMilli();
+
+        new Random(1)
+                .longs(2_000, first, end)
+                .mapToObj(Instant::ofEpochMilli)
+                .forEach(time -> assertThat(Formats.exact(time)).isEqualTo(jdk.format(time)));
+    }
+
+    @Test
+    void aRepeatedValueIsProtectedLikeTheFirstAndAnAbsentOneStaysEmpty() {
+        StringWriter text = new StringWriter();
+        CsvRows<String> rows = new CsvRows<>(
+                List.of(Column.of("value", row -> row.isEmpty() ? null : row), Column.of("length", String::length)),
+                new PrintWriter(text));
+
+        List.of("", "=a,b", "=a,b", "", "c").forEach(rows::add);
+
+        assertThat(text.toString().lines())
+                .containsExactly("value,length", ",0", "\"'=a,b\",4", "\"'=a,b\",4", ",0", "c,1");
     }
 
     @Test
