@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.LeaderEpochs;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.SegmentState;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.Shell;
 import dev.shelfmark.tool.Shell.Result;
@@ -154,6 +155,25 @@ final class EarlierLogTest extends TieredCluster {
         }
 
         assertThat(words(quick().exits(1))).contains("6 x EARLIER_LOG");
+    }
+
+    /** The disks were lost before the broker could report the upload, so its objects are the only copy. */
+    @Test
+    void aRepairThatOnlyTidiesUpGivesUpNoUnfinishedUpload() {
+        SegmentRecord started = SegmentRecord.builder(UUID.randomUUID(), 0, 99, LeaderEpochs.of(2, 0))
+                .state(SegmentState.COPY_SEGMENT_STARTED)
+                .maxTimestampMs(MONTH_AGO.toEpochMilli())
+                .sizeInBytes(4711)
+                .brokerId(3)
+                .eventTimestampMs(MONTH_AGO.toEpochMilli())
+                .build();
+        whole(started);
+        startAgain(0, 0);
+
+        repair(" --yes --trust-bucket");
+
+        assertThat(rows()).singleElement().matches(row -> row.state() == DELETE_SEGMENT_FINISHED);
+        assertThat(check(" --trust-bucket").exits(1).out()).contains("OUTSIDE_LOG", ",loss,");
     }
 
     @Test
