@@ -72,6 +72,13 @@ final class AccidentsTest extends TieredCluster {
         return segment;
     }
 
+    private void withdrawOffsets() {
+        PartitionUpdate update =
+                new PartitionUpdate(shell.store().read(orders.key(), new Selection.All(), row -> {}), id -> null);
+        update.withdrawOffsets(update.base().version() + 1);
+        shell.store().commit(orders.key(), update.commit().orElseThrow());
+    }
+
     private SegmentRecord tier(long start) {
         return report(segment(start, start + 99), 86_400, COPY_SEGMENT_STARTED, COPY_SEGMENT_FINISHED);
     }
@@ -322,6 +329,26 @@ final class AccidentsTest extends TieredCluster {
 
         assertThat(shell.runConfigured("check --output json" + BROKERS).values("kind"))
                 .doesNotContain(FindingType.GAP.name());
+        assertThat(ended).isTrue();
+    }
+
+    /** Without the highest offsets, yesterday's failure looks like an upload that has never been repeated. */
+    @Test
+    void aTopicWhoseTieringEndsDuringTheCheckHasNoStalledUpload() {
+        logStartsAt(0);
+        failUpload(86_400);
+        SegmentRecord repeated = tier(100);
+        AtomicBoolean ended = new AtomicBoolean();
+        shell.brokers.onLogRanges = () -> {
+            if (!ended.getAndSet(true)) {
+                report(repeated, 0, DELETE_SEGMENT_STARTED, DELETE_SEGMENT_FINISHED);
+                withdrawOffsets();
+                logStartsAt(200, "remote.storage.enable=false");
+            }
+        };
+
+        assertThat(shell.runConfigured("check --output json" + BROKERS).values("kind"))
+                .doesNotContain("STALLED_UPLOAD");
         assertThat(ended).isTrue();
     }
 

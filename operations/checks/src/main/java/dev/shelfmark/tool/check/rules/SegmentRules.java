@@ -57,8 +57,9 @@ public final class SegmentRules {
 
         List<Finding> findings = new ArrayList<>(finishedRows.findings());
         findings.addAll(missingRows.findings());
-        findings.addAll(ObjectRules.missing(snapshot, firstRetained));
         findings.addAll(ObjectRules.damaged(snapshot, coverage));
+        // A lost segment gives two findings. A repair needs both, but an operator sees only the missing objects.
+        findings.addAll(ObjectRules.missing(snapshot, firstRetained));
         findings.addAll(GapRules.evaluate(snapshot, coverage, lost));
         findings.addAll(DanglingRowRules.evaluate(snapshot, coverage));
         findings.addAll(OrphanRules.evaluate(snapshot, coverage, gaps));

@@ -22,6 +22,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -29,8 +30,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -170,9 +173,9 @@ public final class BucketIndex implements AutoCloseable {
 
     /** Loads a partition's segments from the temporary file, and returns them by id. */
     Map<UUID, SegmentObjects> segments(PartitionKey key) {
-        Map<UUID, SegmentObjects> segments = new TreeMap<>();
+        SortedMap<UUID, SegmentObjects> segments = new TreeMap<>();
         file.get(key).forEach(segment -> segments.merge(segment.id(), segment, this::preferReadable));
-        return segments;
+        return Collections.unmodifiableSortedMap(segments);
     }
 
     /** If the same segment appears under two keys, prefers the copy that brokers can read. */
@@ -189,17 +192,42 @@ public final class BucketIndex implements AutoCloseable {
                 .filter(name -> !name.isEmpty());
     }
 
+    /** Returns a snapshot that also has what the rules need to know about its objects, and what a listing does not tell. */
+    PartitionSnapshot withDetails(PartitionSnapshot listed) {
+        return revise(listed, (draft, segments) -> {
+            confirmInventory(draft, segments);
+            if (draft.topic().existence().exists() && !draft.isTieringOff()) {
+                readDescriptions(draft, segments);
+            }
+            searchLostObjects(draft, segments);
+            checkFormerPrefixes(draft, segments);
+        });
+    }
+
+    /** Returns a snapshot that also has the objects of its rows that the listing has missed. */
+    PartitionSnapshot withUnlistedObjects(PartitionSnapshot listed) {
+        return revise(listed, this::searchLostObjects);
+    }
+
+    /** Lets some steps change a copy of a snapshot's objects. They see each other's changes through the draft. */
+    private static PartitionSnapshot revise(
+            PartitionSnapshot snapshot, BiConsumer<PartitionSnapshot, Map<UUID, SegmentObjects>> steps) {
+        SortedMap<UUID, SegmentObjects> segments = new TreeMap<>(Objects.requireNonNull(snapshot.objects()));
+        PartitionSnapshot draft = snapshot.withObjects(Collections.unmodifiableSortedMap(segments));
+        steps.accept(draft, segments);
+        return draft;
+    }
+
     /**
      * If the listing came from a bucket inventory, checks whether the segments without a live row still exist, and
      * drops those that are gone from the snapshot. An inventory can be days old, so brokers have usually deleted these
      * segments in the meantime. If one remains, its fate depends on the partition's other segments, so we list those
      * again too. Otherwise, the last whole copy of some records could pass for the duplicate of a lost segment.
      */
-    void confirmInventory(PartitionSnapshot snapshot) {
+    private void confirmInventory(PartitionSnapshot snapshot, Map<UUID, SegmentObjects> segments) {
         if (!bucket.hasInventory()) {
             return;
         }
-        Map<UUID, SegmentObjects> segments = Objects.requireNonNull(snapshot.objects());
         for (SegmentObjects segment : List.copyOf(segments.values())) {
             if (!hasLiveRow(snapshot, segment)
                     && bucket.name(segment.firstKey()).isPresent()) {
@@ -243,9 +271,8 @@ public final class BucketIndex implements AutoCloseable {
         return bucket.name(segment.firstKey()).map(name -> name.segmentPath(segment.firstKey()));
     }
 
-    /** Reads the descriptions that the rules need, and adds them to the snapshot. */
-    void readDescriptions(PartitionSnapshot snapshot) {
-        Map<UUID, SegmentObjects> segments = Objects.requireNonNull(snapshot.objects());
+    /** Reads the descriptions that the rules need. */
+    private void readDescriptions(PartitionSnapshot snapshot, Map<UUID, SegmentObjects> segments) {
         Predicate<SegmentObjects> isInQuestion = segment -> {
             SegmentRecord row = snapshot.rows().find(segment.id());
             // A row that says that its segment was deleted may be wrong about the offsets too.
@@ -347,8 +374,7 @@ public final class BucketIndex implements AutoCloseable {
      * Searches the bucket again for objects that the listing lacks. They may have been uploaded after the listing, or
      * be stored under a prefix that the storage plugin used earlier.
      */
-    void searchLostObjects(PartitionSnapshot snapshot) {
-        Map<UUID, SegmentObjects> segments = Objects.requireNonNull(snapshot.objects());
+    private void searchLostObjects(PartitionSnapshot snapshot, Map<UUID, SegmentObjects> segments) {
         for (SegmentRecord row : snapshot.lostRows()) {
             requests.start(() -> find(snapshot.key(), snapshot.topic().name(), row), found -> {
                 if (!found.stored().files().isEmpty()) {
@@ -385,8 +411,7 @@ public final class BucketIndex implements AutoCloseable {
     }
 
     /** Marks the segments that the storage plugin cannot read because its prefix has changed since their upload. */
-    void checkFormerPrefixes(PartitionSnapshot snapshot) {
-        Map<UUID, SegmentObjects> segments = Objects.requireNonNull(snapshot.objects());
+    private void checkFormerPrefixes(PartitionSnapshot snapshot, Map<UUID, SegmentObjects> segments) {
         for (SegmentRecord row : snapshot.rows().in(COPY_SEGMENT_FINISHED)) {
             SegmentObjects segment = segments.get(row.segmentId());
             if (segment != null

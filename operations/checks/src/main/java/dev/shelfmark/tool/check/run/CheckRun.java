@@ -18,8 +18,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of the checker over the selected partitions of a cluster. {@link #forEachPartition} shows the whole way of a
- * snapshot.
+ * One run of the checker over the selected partitions of a cluster. Start reading at {@link #forEachPartition}.
  */
 final class CheckRun {
 

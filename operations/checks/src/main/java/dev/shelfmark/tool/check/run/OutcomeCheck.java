@@ -40,6 +40,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Asks the three questions that matter for a tiered topic, whatever may be the reason for a bad answer: can its records
  * be read, do its uploads keep up, and does it keep what its retention promises and no more?
+ *
+ * <p>It only adds findings. Besides a snapshot, it uses the sizes and ends that the leaders' logs had before any row was
+ * read. With later ones, records that arrived during the run would seem to be waiting for their upload.
  */
 final class OutcomeCheck {
 

@@ -24,8 +24,8 @@ import java.util.stream.Collectors;
 
 /**
  * Reaches a verdict on a partition that brokers may be changing. A healthy partition is read and judged once. If a
- * finding may be a false alarm, we drop the whole verdict, and judge a newer snapshot instead. So the verdict that comes
- * out always belongs to the snapshot in it.
+ * finding may be a false alarm, we drop the whole verdict, and judge a newer snapshot instead. Each snapshot keeps
+ * all that the one before it knew, except for the part that was read again.
  */
 final class PartitionCheck {
 
@@ -51,12 +51,12 @@ final class PartitionCheck {
 
     Verdict examine(PartitionSnapshot first) {
         Verdict verdict = judgeClosely(first);
-        return verdict.findings().isEmpty() ? verdict : onceRowsAreStable(first, verdict);
+        return verdict.findings().isEmpty() ? verdict : onceRowsAreStable(verdict);
     }
 
     /** Judges one read of the rows. Each step costs further requests, so it is taken only if the verdict depends on it. */
     private Verdict judgeClosely(PartitionSnapshot snapshot) {
-        Verdict verdict = judge(reader.withObjects(snapshot));
+        Verdict verdict = judge(reader.withObjectDetails(snapshot));
         if (needsCurrentLog(verdict)) {
             verdict = judge(reader.withCurrentLog(verdict.snapshot()));
         }
@@ -110,11 +110,14 @@ final class PartitionCheck {
 
     /**
      * If a topic is deleted during the run, or its tiering is turned off, then the segments that Kafka deletes look as if
-     * they were lost. A command that changes something judges by the topics that it has planned with.
+     * they were lost. The highest offsets go with them, so that old attempts look like a stalled upload. A command that
+     * changes something keeps to the topics that it has planned with.
      */
     private static boolean needsCurrentTopic(Verdict verdict) {
         PartitionSnapshot snapshot = verdict.snapshot();
-        return !verdict.findings().isEmpty()
+        boolean mayMislead = !verdict.findings().isEmpty()
+                || snapshot.rows().summary().highestOffsets().isEmpty();
+        return mayMislead
                 && snapshot.options().onlyReads()
                 && snapshot.topic().existence() == TopicExistence.PRESENT
                 && !snapshot.isTieringOff()
@@ -127,7 +130,8 @@ final class PartitionCheck {
      * Brokers keep writing while we read a partition, which can produce false findings. We therefore accept a verdict
      * only if the partition's version was the same before and after the read, and otherwise read the rows again.
      */
-    private Verdict onceRowsAreStable(PartitionSnapshot first, Verdict ofFirst) {
+    private Verdict onceRowsAreStable(Verdict ofFirst) {
+        PartitionSnapshot first = ofFirst.snapshot();
         // We searched the bucket after reading the rows, so a broker may have deleted a segment in between. Missing
         // objects therefore always take a second read, which version -1 forces.
         boolean missesObjects =
@@ -143,7 +147,7 @@ final class PartitionCheck {
                 Ticker.SYSTEM.sleep(PAUSES.pause(reads));
             }
             versionBefore = versionOf(latest.snapshot());
-            latest = judgeClosely(first.withRows(reader.readAgain(latest.snapshot())));
+            latest = judgeClosely(reader.withCurrentRows(latest.snapshot()));
             inEveryRead.retainAll(identitiesIn(latest));
         }
         return latest;

@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The last step of a check, which chooses the findings that an operator sees. Each problem is shown once, and only if
+ * Chooses the findings of a run that are meant for an operator. Each problem is shown once, and only if
  * somebody can end it. A repair gets all findings, because a gap remains after the row of its lost segment is retired.
  *
  * @param hasCatalogue false if the rows are a copy of Kafka's metadata topic

@@ -241,14 +241,14 @@ final class SnapshotReader {
     }
 
     /** Reads a partition's rows again. If the snapshot held only an excerpt, we ask for an excerpt again. */
-    PartitionRows readAgain(PartitionSnapshot snapshot) {
+    PartitionSnapshot withCurrentRows(PartitionSnapshot snapshot) {
         PartitionKey key = snapshot.key();
         Optional<Excerpt> excerpt = snapshot.rows().isExcerpt()
                 ? sources.listing()
                         .excerpts(List.of(excerptRequest(key, snapshot.log(), snapshot.tiered())))
                         .get(0)
                 : Optional.empty();
-        return excerpt.map(PartitionRows::of).orElseGet(() -> readRows(key));
+        return snapshot.withRows(excerpt.map(PartitionRows::of).orElseGet(() -> readRows(key)));
     }
 
     /**
@@ -288,19 +288,14 @@ final class SnapshotReader {
         return rows;
     }
 
-    /** Completes a snapshot with the details about its objects that the listing does not provide. */
-    PartitionSnapshot withObjects(PartitionSnapshot snapshot) {
+    /** Returns a snapshot that also has the details about its objects that the listing does not provide. */
+    PartitionSnapshot withObjectDetails(PartitionSnapshot snapshot) {
         if (index == null) {
             return snapshot;
         }
-        index.confirmInventory(snapshot);
-        if (snapshot.topic().existence().exists() && !snapshot.isTieringOff()) {
-            index.readDescriptions(snapshot);
-        }
-        index.searchLostObjects(snapshot);
-        index.checkFormerPrefixes(snapshot);
+        PartitionSnapshot detailed = index.withDetails(snapshot);
         // The search for lost objects may just have shown that the listing is incomplete.
-        return snapshot.withMayMissObjects(mayMissObjects());
+        return detailed.withMayMissObjects(mayMissObjects());
     }
 
     Optional<String> whySizesWereNotCompared() {
@@ -318,7 +313,7 @@ final class SnapshotReader {
                 : index.bucket().hasInventory() || whyListingIsIncomplete().isPresent();
     }
 
-    /** Asks the leader again about its log, and for its size if retention depends on that. */
+    /** Asks the leader again about its log, and adds the {@linkplain #readLocalLog size} of its local part. */
     PartitionSnapshot withCurrentLog(PartitionSnapshot snapshot) {
         PartitionLog onDisk = readLocalLog(snapshot);
         return snapshot.withLog(topics.logs(List.of(snapshot.key())).get(snapshot.key()), onDisk);
@@ -329,7 +324,7 @@ final class SnapshotReader {
      * deleted rows since its last answer.
      */
     PartitionSnapshot withAllRows(PartitionSnapshot excerpt) {
-        return withCurrentLog(withObjects(excerpt.withRows(readRows(excerpt.key()))));
+        return withCurrentLog(withObjectDetails(excerpt.withRows(readRows(excerpt.key()))));
     }
 
     /** Asks the brokers again whether the topic exists, and about its settings. */
@@ -345,6 +340,10 @@ final class SnapshotReader {
         return log == null ? snapshot : snapshot.withTopic(snapshot.topic().withInfo(log.topic()));
     }
 
+    /**
+     * Returns null unless retention depends on the size. Brokers report all their logs at once, so we ask only once for each
+     * topic. An older size does not include the records since then, so it excuses no loss that the current one would not.
+     */
     private @Nullable PartitionLog readLocalLog(PartitionSnapshot snapshot) {
         Leaders leaders = sources.leaders();
         TopicInfo topic = snapshot.topic().info();

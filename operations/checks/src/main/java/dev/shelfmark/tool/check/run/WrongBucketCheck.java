@@ -156,8 +156,8 @@ public final class WrongBucketCheck {
             return uploads;
         }
         SnapshotReader reader = checker.newReader(mode, endsOnly);
-        reader.forEach(key -> null, snapshot -> {
-            bucket.searchLostObjects(snapshot);
+        reader.forEach(key -> null, listed -> {
+            PartitionSnapshot snapshot = bucket.withUnlistedObjects(listed);
             for (SegmentRecord row : rowsWithObjects(snapshot)) {
                 uploads.presentMs().accept(row.eventTimestampMs());
                 uploads.presentMsByBroker().merge(row.brokerId(), row.eventTimestampMs(), Math::max);

@@ -32,14 +32,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What the catalogue, the brokers and the bucket say about one partition. The rules see nothing else, which makes them
- * easy to test.
+ * easy to test. A snapshot never changes.
  *
  * @param log the leader's offsets and epochs; null if no leader was asked, or has answered
  * @param tiered the offsets that the leader considers tiered, fetched before the rows were read; null if the brokers
  *     were not asked, or do not tier the partition
  * @param onDisk the leader's local log; null if it was not fetched. A check run fetches it only when a finding may
  *     depend on its size
- * @param objects the segments in the bucket, listed before the rows were read; null if no bucket is configured
+ * @param objects the segments in the bucket; null if no bucket is configured. They were listed before the rows were
+ *     read, so only a segment that has a row can be newer than the rows
  * @param mayMissObjects whether the bucket may have objects that its listing lacks, so that it proves no loss
  * @param mode whether brokers may be writing to the partition
  */
@@ -69,6 +70,10 @@ public record PartitionSnapshot(
     public PartitionSnapshot withLog(@Nullable LeaderLog newLog, @Nullable PartitionLog local) {
         return new PartitionSnapshot(
                 key, topic, rows, newLog, tiered, local, objects, mayMissObjects, mode, now, options);
+    }
+
+    public PartitionSnapshot withObjects(Map<UUID, SegmentObjects> found) {
+        return new PartitionSnapshot(key, topic, rows, log, tiered, onDisk, found, mayMissObjects, mode, now, options);
     }
 
     public PartitionSnapshot withMayMissObjects(boolean mayMiss) {
