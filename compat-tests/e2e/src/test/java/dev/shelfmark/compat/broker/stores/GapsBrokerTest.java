@@ -3,6 +3,7 @@ package dev.shelfmark.compat.broker.stores;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_FINISHED;
 import static dev.shelfmark.store.SegmentState.DELETE_SEGMENT_STARTED;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.compat.broker.Broker;
@@ -17,18 +18,26 @@ import dev.shelfmark.compat.broker.assumptions.KafkaVersionsBrokerTest;
 import dev.shelfmark.compat.broker.catalogue.JdbcCatalogue;
 import dev.shelfmark.compat.broker.repair.RecoveryBrokerTest;
 import dev.shelfmark.compat.harness.SkippedBackEnds;
+import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.servers.PostgresStandby;
 import dev.shelfmark.store.SegmentRecord;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.ShareConsumer;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicIdPartition;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -45,6 +54,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class GapsBrokerTest {
 
     private static final String PASSED = "continues after this gap";
+
+    /** More than the default of {@code group.share.partition.max.record.locks}. */
+    private static final int WIDE_GAP = 2_100;
 
     private final KafkaDistribution kafka;
     private JdbcCatalogue catalogue;
@@ -103,12 +115,7 @@ final class GapsBrokerTest {
             ledger.write(200);
         }
         topic.awaitTiered(0);
-        TwoBrokers.eventually(
-                "the follower to drop its tiered records",
-                () -> assertThat(cluster.broker(1)
-                                .baseOffsets(topic.partition(0))
-                                .get(0))
-                        .isGreaterThan(marker));
+        awaitFollowersDiskPast(marker, topic, 1);
         // The second gap has the change of epoch, and abandoned segments begin inside it. The third lies between
         // aborted records and their marker.
         int epoch = rows(topic).get(rows(topic).size() - 1).leaderEpochs().lastEpoch();
@@ -146,6 +153,15 @@ final class GapsBrokerTest {
         assertThat(cluster.broker(2).logLines(PASSED)).as("the leader's lines").hasSize(3);
     }
 
+    private void awaitFollowersDiskPast(long offset, TieredTopic topic, int follower) {
+        TwoBrokers.eventually(
+                "the follower to drop its tiered records",
+                () -> assertThat(cluster.broker(follower)
+                                .baseOffsets(topic.partition(0))
+                                .get(0))
+                        .isGreaterThan(offset));
+    }
+
     private void electBroker2Uncleanly(TieredTopic topic) {
         cluster.broker(1).stop();
         cluster.broker(2).start();
@@ -161,6 +177,62 @@ final class GapsBrokerTest {
         // Kafka starts the truncated replica's log at offset 300, so only a new replica can serve the earlier records.
         topic.moveTo(0, List.of(2));
         topic.moveTo(0, List.of(2, 1));
+    }
+
+    /**
+     * Kafka counts the offsets of a gap as records in flight, and 2,000 of those are its limit. If a new leader takes over
+     * a group's state from both sides of such a gap, it finds nothing to deliver, and asks for the gap again.
+     */
+    @Test
+    void aShareGroupWhoseLeaderChangesWhileItSpansAWideGapMustBeMoved() {
+        assumeFalse(kafka.isBefore("4.2"), "left out: needs share groups");
+        TieredTopic topic = create("jobs");
+        write(topic, WIDE_GAP + 600);
+        List<SegmentRecord> all = rows(topic);
+        long gapStart = all.get(1).startOffset();
+        List<SegmentRecord> lost = all.stream()
+                .filter(row -> row.startOffset() >= gapStart && row.startOffset() < gapStart + WIDE_GAP)
+                .toList();
+        long gapEnd = lost.get(lost.size() - 1).endOffset() + 1;
+        awaitFollowersDiskPast(gapEnd, topic, 2);
+        giveUp(topic, lost);
+        write(topic, 100);
+        long last = topic.offsets(0).end() - 1;
+
+        NavigableSet<Long> received = new TreeSet<>();
+        try (var slow = Consumers.newShareGroup(topic);
+                var quick = Consumers.newShareGroup(topic)) {
+            pollUntil(slow, received, () -> received.contains(gapStart - 1));
+            pollUntil(quick, received, () -> received.contains(gapEnd));
+            quick.commitSync();
+            slow.commitSync();
+            topic.lead(0, 2, List.of(2, 1));
+            pollUntil(quick, received, () -> !cluster.broker(2).logLines(PASSED).isEmpty());
+            long beforeTheWait = received.last();
+            Deadline patience = Deadline.in(Duration.ofSeconds(15));
+            pollUntil(quick, received, patience::passed);
+            assertThat(received.last()).isEqualTo(beforeTheWait).isLessThan(last);
+        }
+
+        var afterTheGap = Map.of(topic.partition(0), gapEnd);
+        TwoBrokers.eventually(
+                "the empty group to be moved",
+                () -> assertThat(cluster.admin()
+                                .alterShareGroupOffsets(topic + "-workers", afterTheGap)
+                                .all())
+                        .succeedsWithin(Duration.ofSeconds(30)));
+        try (var consumer = Consumers.newShareGroup(topic)) {
+            pollUntil(consumer, received, () -> received.contains(last));
+        }
+        assertThat(received)
+                .containsExactlyElementsOf(offsets(last + 1, offset -> offset < gapStart || offset >= gapEnd));
+    }
+
+    private static void pollUntil(ShareConsumer<byte[], byte[]> consumer, Set<Long> offsets, BooleanSupplier isDone) {
+        Awaitility.await().atMost(Duration.ofMinutes(2)).pollInSameThread().until(() -> {
+            consumer.poll(Duration.ofMillis(100)).forEach(record -> offsets.add(record.offset()));
+            return isDone.getAsBoolean();
+        });
     }
 
     @Test
