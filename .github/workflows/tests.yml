@@ -137,7 +137,7 @@ jobs:
         if: matrix.part == 'long-commands'
         shell: bash
         env:
-          VERSION: 1.1.1
+          VERSION: 1.2.1
         run: |
           mkdir "$RUNNER_TEMP/aiven"
           for part in core filesystem; do

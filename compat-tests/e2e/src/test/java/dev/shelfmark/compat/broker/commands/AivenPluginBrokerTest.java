@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.shelfmark.compat.broker.KafkaDistribution;
 import dev.shelfmark.compat.broker.Ledger;
 import dev.shelfmark.compat.broker.ShelfmarkCommand;
 import dev.shelfmark.compat.broker.TestCluster;
@@ -45,11 +44,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(900)
 class AivenPluginBrokerTest {
 
-    /** Names the directory into which the release's archives {@code core} and {@code filesystem} were unpacked. */
+    /** Names the directory with the archives {@code core} and {@code filesystem} of release 1.2.1 or newer, unpacked. */
     private static final String VARIABLE = "COMPAT_AIVEN_PLUGIN";
-
-    /** The newest Kafka that runs the plugin's release 1.1.1 as it is. */
-    private static final String KAFKA = "4.3.1";
 
     private final Path directory;
     private final Path bucket;
@@ -64,10 +60,8 @@ class AivenPluginBrokerTest {
         Map<String, String> storage = storageSettings(plugin());
         SkippedBackEnds.abortIfNamed("postgres");
         try (CatalogueServer catalogue = JdbcCatalogue.start();
-                TestCluster cluster = TestCluster.builder()
-                        .kafka(KafkaDistribution.release(KAFKA))
-                        .brokerConfig(storage)
-                        .start()) {
+                TestCluster cluster =
+                        TestCluster.builder().brokerConfig(storage).start()) {
             ShelfmarkCommand shelfmark = ShelfmarkCommand.in(
                     cluster.directory().resolve("tool"), catalogue.ownerSettings(), cluster.bootstrapServers());
             TieredTopic topic = cluster.create(TopicSpec.named("orders", 1));
