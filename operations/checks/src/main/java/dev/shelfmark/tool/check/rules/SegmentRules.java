@@ -58,7 +58,8 @@ public final class SegmentRules {
         List<Finding> findings = new ArrayList<>(finishedRows.findings());
         findings.addAll(missingRows.findings());
         findings.addAll(ObjectRules.damaged(snapshot, coverage));
-        // A lost segment gives two findings. A repair needs both, but an operator sees only the missing objects.
+        // A lost segment also leaves a gap. A repair needs both findings, but ShownFindings spares the operator a GAP
+        // that missing objects explain in full.
         findings.addAll(ObjectRules.missing(snapshot, firstRetained));
         findings.addAll(GapRules.evaluate(snapshot, coverage, lost));
         findings.addAll(DanglingRowRules.evaluate(snapshot, coverage));

@@ -33,7 +33,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -194,28 +193,24 @@ public final class BucketIndex implements AutoCloseable {
 
     /** Returns a snapshot that also has what the rules need to know about its objects, and what a listing does not tell. */
     PartitionSnapshot withDetails(PartitionSnapshot listed) {
-        return revise(listed, (draft, segments) -> {
-            confirmInventory(draft, segments);
-            if (draft.topic().existence().exists() && !draft.isTieringOff()) {
-                readDescriptions(draft, segments);
-            }
-            searchLostObjects(draft, segments);
-            checkFormerPrefixes(draft, segments);
-        });
+        PartitionSnapshot confirmed = withConfirmedInventory(listed);
+        boolean isTiered = listed.topic().existence().exists() && !listed.isTieringOff();
+        PartitionSnapshot described = isTiered ? withDescriptions(confirmed) : confirmed;
+        return withFormerPrefixes(withUnlistedObjects(described));
     }
 
-    /** Returns a snapshot that also has the objects of its rows that the listing has missed. */
-    PartitionSnapshot withUnlistedObjects(PartitionSnapshot listed) {
-        return revise(listed, this::searchLostObjects);
+    /** Returns a snapshot in which these segments are added, or replace what was known about them. */
+    private static PartitionSnapshot with(List<SegmentObjects> learnt, PartitionSnapshot snapshot) {
+        if (learnt.isEmpty()) {
+            return snapshot;
+        }
+        SortedMap<UUID, SegmentObjects> segments = new TreeMap<>(segmentsOf(snapshot));
+        learnt.forEach(segment -> segments.put(segment.id(), segment));
+        return snapshot.withObjects(Collections.unmodifiableSortedMap(segments));
     }
 
-    /** Lets some steps change a copy of a snapshot's objects. They see each other's changes through the draft. */
-    private static PartitionSnapshot revise(
-            PartitionSnapshot snapshot, BiConsumer<PartitionSnapshot, Map<UUID, SegmentObjects>> steps) {
-        SortedMap<UUID, SegmentObjects> segments = new TreeMap<>(Objects.requireNonNull(snapshot.objects()));
-        PartitionSnapshot draft = snapshot.withObjects(Collections.unmodifiableSortedMap(segments));
-        steps.accept(draft, segments);
-        return draft;
+    private static Map<UUID, SegmentObjects> segmentsOf(PartitionSnapshot snapshot) {
+        return Objects.requireNonNull(snapshot.objects());
     }
 
     /**
@@ -224,11 +219,12 @@ public final class BucketIndex implements AutoCloseable {
      * segments in the meantime. If one remains, its fate depends on the partition's other segments, so we list those
      * again too. Otherwise, the last whole copy of some records could pass for the duplicate of a lost segment.
      */
-    private void confirmInventory(PartitionSnapshot snapshot, Map<UUID, SegmentObjects> segments) {
+    private PartitionSnapshot withConfirmedInventory(PartitionSnapshot snapshot) {
         if (!bucket.hasInventory()) {
-            return;
+            return snapshot;
         }
-        for (SegmentObjects segment : List.copyOf(segments.values())) {
+        SortedMap<UUID, SegmentObjects> segments = new TreeMap<>(segmentsOf(snapshot));
+        for (SegmentObjects segment : segmentsOf(snapshot).values()) {
             if (!hasLiveRow(snapshot, segment)
                     && bucket.name(segment.firstKey()).isPresent()) {
                 requests.start(() -> bucket.segmentOf(segment.firstKey()), now -> {
@@ -244,6 +240,7 @@ public final class BucketIndex implements AutoCloseable {
         if (!segments.values().stream().allMatch(segment -> hasLiveRow(snapshot, segment))) {
             listAgain(segments);
         }
+        return snapshot.withObjects(Collections.unmodifiableSortedMap(segments));
     }
 
     private static boolean hasLiveRow(PartitionSnapshot snapshot, SegmentObjects segment) {
@@ -272,24 +269,33 @@ public final class BucketIndex implements AutoCloseable {
     }
 
     /** Reads the descriptions that the rules need. */
-    private void readDescriptions(PartitionSnapshot snapshot, Map<UUID, SegmentObjects> segments) {
-        Predicate<SegmentObjects> isInQuestion = segment -> {
+    private PartitionSnapshot withDescriptions(PartitionSnapshot listed) {
+        PartitionSnapshot snapshot = withRead(segmentsInQuestion(listed), listed);
+        if (snapshot.rows().in(COPY_SEGMENT_FINISHED).isEmpty()) {
+            return snapshot;
+        }
+        PartitionSnapshot compared = withRead(segmentsToCompare(snapshot), snapshot);
+        return withRead(segmentsOfSuspectSize(compared), compared);
+    }
+
+    /** Returns the segments whose objects may need a row, or may be deleted. */
+    private static Stream<SegmentObjects> segmentsInQuestion(PartitionSnapshot snapshot) {
+        return segmentsOf(snapshot).values().stream().filter(segment -> {
             SegmentRecord row = snapshot.rows().find(segment.id());
             // A row that says that its segment was deleted may be wrong about the offsets too.
             return row == null
                     || MissingRowRules.isRebuildable(row)
                     || (!row.state().live() && !snapshot.isInFlight(row));
-        };
-        readEach(segments.values().stream().filter(isInQuestion), segments);
-        List<SegmentRecord> finished = snapshot.rows().in(COPY_SEGMENT_FINISHED);
-        if (finished.isEmpty()) {
-            return;
-        }
-        // Such a segment is a duplicate only if intact segments already hold its records, so we also have to read
-        // the segments that overlap it.
+        });
+    }
+
+    /**
+     * Returns the finished segments that must be compared with their rows. A segment in question is a duplicate only if
+     * intact segments already hold its records, so these include the segments that overlap it.
+     */
+    private Stream<SegmentObjects> segmentsToCompare(PartitionSnapshot snapshot) {
         RecordSet recordsInQuestion = new RecordSet();
-        segments.values().stream()
-                .filter(isInQuestion)
+        segmentsInQuestion(snapshot)
                 .flatMap(segment ->
                         segment
                                 .row(snapshot.now())
@@ -297,27 +303,26 @@ public final class BucketIndex implements AutoCloseable {
                                 .stream())
                 .forEach(recordsInQuestion::add);
         boolean fill = lacksCustomMetadata(snapshot);
-        Stream<SegmentRecord> compared = finished.stream()
+        return snapshot.rows().in(COPY_SEGMENT_FINISHED).stream()
                 .filter(row -> !snapshot.isBelowLogStart(row))
                 .filter(row -> depth == Depth.EVERY_SEGMENT
                         || (fill && row.customMetadata() == null)
                         || recordsInQuestion.intersects(row)
-                        || snapshot.whyOutsideLog(row).isPresent());
-        readEach(compared.flatMap(row -> Stream.ofNullable(snapshot.objectsOf(row))), segments);
-        readSuspectSizes(snapshot, segments);
+                        || snapshot.whyOutsideLog(row).isPresent())
+                .flatMap(row -> Stream.ofNullable(snapshot.objectsOf(row)));
     }
 
     /**
-     * Reads the descriptions of segments whose listed sizes do not match their rows. A row has the uncompressed size,
+     * Returns the segments whose listed sizes do not match their rows. A row has the uncompressed size,
      * so a mismatch is normal if the storage plugin compresses. Once we find an intact segment with a different size,
      * we assume that its topic is compressed, and from then on suspect a segment only if it has an empty object, or
      * differs from the size in its custom metadata.
      */
-    private void readSuspectSizes(PartitionSnapshot snapshot, Map<UUID, SegmentObjects> segments) {
+    private Stream<SegmentObjects> segmentsOfSuspectSize(PartitionSnapshot snapshot) {
         List<SegmentObjects> suspects = new ArrayList<>();
         List<SegmentObjects> maybeCompressed = new ArrayList<>();
         for (SegmentRecord row : snapshot.rows().in(COPY_SEGMENT_FINISHED)) {
-            SegmentObjects segment = segments.get(row.segmentId());
+            SegmentObjects segment = snapshot.objectsOf(row);
             if (segment == null
                     || !segment.isUnread()
                     || snapshot.isBelowLogStart(row)
@@ -338,14 +343,16 @@ public final class BucketIndex implements AutoCloseable {
                 compressedTopics.add(topicId);
             }
         }
-        readEach(suspects.stream(), segments);
+        return suspects.stream();
     }
 
-    private void readEach(Stream<SegmentObjects> wanted, Map<UUID, SegmentObjects> into) {
+    private PartitionSnapshot withRead(Stream<SegmentObjects> wanted, PartitionSnapshot snapshot) {
+        List<SegmentObjects> described = new ArrayList<>();
         for (SegmentObjects segment : wanted.filter(SegmentObjects::isUnread).toList()) {
-            requests.start(() -> read(segment), described -> into.put(segment.id(), described));
+            requests.start(() -> read(segment), described::add);
         }
         requests.finish();
+        return with(described, snapshot);
     }
 
     /**
@@ -374,18 +381,20 @@ public final class BucketIndex implements AutoCloseable {
      * Searches the bucket again for objects that the listing lacks. They may have been uploaded after the listing, or
      * be stored under a prefix that the storage plugin used earlier.
      */
-    private void searchLostObjects(PartitionSnapshot snapshot, Map<UUID, SegmentObjects> segments) {
+    PartitionSnapshot withUnlistedObjects(PartitionSnapshot snapshot) {
+        List<SegmentObjects> unlisted = new ArrayList<>();
         for (SegmentRecord row : snapshot.lostRows()) {
             requests.start(() -> find(snapshot.key(), snapshot.topic().name(), row), found -> {
                 if (!found.stored().files().isEmpty()) {
                     if (found.complete() && shouldHaveBeenListed(snapshot, row, found)) {
                         unlistedKey = found.firstKey();
                     }
-                    segments.put(row.segmentId(), found);
+                    unlisted.add(found);
                 }
             });
         }
         requests.finish();
+        return with(unlisted, snapshot);
     }
 
     private boolean shouldHaveBeenListed(PartitionSnapshot snapshot, SegmentRecord row, SegmentObjects found) {
@@ -411,20 +420,22 @@ public final class BucketIndex implements AutoCloseable {
     }
 
     /** Marks the segments that the storage plugin cannot read because its prefix has changed since their upload. */
-    private void checkFormerPrefixes(PartitionSnapshot snapshot, Map<UUID, SegmentObjects> segments) {
+    private PartitionSnapshot withFormerPrefixes(PartitionSnapshot snapshot) {
+        List<SegmentObjects> unreachable = new ArrayList<>();
         for (SegmentRecord row : snapshot.rows().in(COPY_SEGMENT_FINISHED)) {
-            SegmentObjects segment = segments.get(row.segmentId());
+            SegmentObjects segment = snapshot.objectsOf(row);
             if (segment != null
                     && segment.complete()
                     && bucket.formerPrefix(row).isPresent()) {
                 requests.start(
                         () -> bucket.prefixProblem(
                                 segment.stored(), snapshot.topic().name(), row),
-                        problem -> problem.ifPresent(why ->
-                                segments.put(segment.id(), new SegmentObjects(segment.stored(), true, null, why))));
+                        problem -> problem.ifPresent(
+                                why -> unreachable.add(new SegmentObjects(segment.stored(), true, null, why))));
             }
         }
         requests.finish();
+        return with(unreachable, snapshot);
     }
 
     /**

@@ -135,8 +135,9 @@ public final class ConsistencyChecker {
     }
 
     /**
-     * For a command that only reads: makes sure that a wrong bucket is not reported as a loss of every segment. If the
-     * bucket may be the wrong one, later runs leave it out and say so, but still report everything else.
+     * Decides, before any run of a command that only reads, whether the bucket may be the wrong one or an old copy. For that,
+     * {@link WrongBucketCheck} reads the partitions on its own, and a single missing segment can be enough if it is the newest.
+     * Later runs then leave the bucket out and say so, instead of reporting a loss, but still report everything else.
      */
     public void distrustBucket(CatalogueMode mode) {
         if (index == null) {
