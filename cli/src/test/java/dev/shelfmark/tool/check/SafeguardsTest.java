@@ -3,6 +3,7 @@ package dev.shelfmark.tool.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.admin.BulkLoader;
 import dev.shelfmark.store.cluster.BrokerHeartbeat;
 import dev.shelfmark.store.cluster.BrokerRegistration;
@@ -19,6 +20,7 @@ import dev.shelfmark.tool.support.cluster.CutoverMarker;
 import dev.shelfmark.tool.support.cluster.MarkerStatus;
 import dev.shelfmark.tool.support.cluster.Statuses;
 import dev.shelfmark.tool.support.kafka.Acls;
+import dev.shelfmark.tool.support.kafka.LogRange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -30,6 +32,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -292,6 +295,21 @@ final class SafeguardsTest extends TieredCluster {
         assertThat(repair("").exits(0).err()).contains("would put the cutover marker back");
         assertThat(shell.brokers.metadataTopic().exists()).isFalse();
         assertThat(record().revision()).isEqualTo(2);
+    }
+
+    /** The metadata topic was on the same disks as the log. */
+    @Test
+    void aRepairPutsTheMarkerBackAndKeepsAnEarlierLog() {
+        letBrokerPoll();
+        List<SegmentRecord> earlier = List.copyOf(rows());
+        shell.brokers.logRanges.put(new TopicPartition(TOPIC, 7), new LogRange(0, 5, 0));
+        shell.brokers.deleteMetadataTopic();
+        assertThat(kinds()).containsExactlyInAnyOrder("SAFEGUARD_OFF", "EARLIER_LOG");
+
+        repair(" --yes");
+
+        assertThat(kinds()).containsExactly("EARLIER_LOG");
+        assertThat(rows()).isEqualTo(earlier).allMatch(SegmentRecord::finished);
     }
 
     /** A client can make the brokers create the deleted topic again, with their default retention. */

@@ -360,8 +360,8 @@ public final class Preflight {
                     Kind.NOT_IN_BRIDGE_MODE,
                     "Kafka's own manager was not tested on broker " + Obstacles.some(others)
                             + ", which has not been restarted with the plugin yet",
-                    "The migration tells you when to restart the brokers. Run this check again after"
-                            + " the first restart"));
+                    "The migration tells you when to restart the brokers, and does not cut over until each has passed"
+                            + " this test"));
         }
     }
 }

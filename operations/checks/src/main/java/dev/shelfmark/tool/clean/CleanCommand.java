@@ -82,7 +82,6 @@ public final class CleanCommand extends ToolCommand {
         } else {
             ResultFile file = new ResultFile("--plan", planFile);
             withCleanup(cleanup -> cleanup.plan(include, file));
-            err().println("the plan is in " + planFile + "; add --yes to apply it");
         }
     }
 

@@ -57,6 +57,9 @@ final class Cleanup {
     private long quarantinedPartitions;
     private long segmentsOutOfScope;
 
+    /** The wanted segments whose findings have no action, which is only ever because they are newer than {@code --age}. */
+    private long recentSegments;
+
     Cleanup(CheckSession session, ConsistencyChecker checker, CleanScope scope) {
         this.session = session;
         this.checker = checker;
@@ -80,6 +83,14 @@ final class Cleanup {
             complete.set(summary.isComplete() && hasLeftOutNothing());
         });
         session.print("would delete " + total() + " in " + bucket);
+        if (recentSegments > 0) {
+            session.progress()
+                    .next("make a new plan once the objects of " + Formats.count(recentSegments, "segment")
+                            + " are older than --age");
+        }
+        if (objectSizes.getCount() > 0) {
+            session.print("the plan is in " + file.file() + "; add --yes to apply it");
+        }
         return complete.get() ? ExitCode.OK : ExitCode.REFUSED;
     }
 
@@ -124,9 +135,11 @@ final class Cleanup {
                 }
                 requireNoSignOfLostRows(findings);
                 List<Finding> ofObjects = objectsInScope(findings);
-                List<Finding> chosen = ofObjects.stream()
-                        .filter(finding -> finding.action() != null && wanted.test(finding))
+                List<Finding> named = ofObjects.stream().filter(wanted).toList();
+                List<Finding> chosen = named.stream()
+                        .filter(finding -> finding.action() != null)
                         .toList();
+                recentSegments += named.size() - chosen.size();
                 Set<Finding> handled = handleAndCount(chosen, outcome, handler);
                 table.add(ofObjects, finding -> handled.contains(finding) ? outcome : Outcome.LEFT);
             });

@@ -83,7 +83,7 @@ final class EarlierLogTest extends TieredCluster {
                         "retention.bytes to -1",
                         "restore topic",
                         "repair --retire",
-                        "command: shelfmark restore topic --topic orders --to orders-restored");
+                        "command: shelfmark restore topic --topic orders --to orders-restored --broker-config FILE");
         assertThat(kinds()).containsExactly("EARLIER_LOG");
     }
 
@@ -93,7 +93,7 @@ final class EarlierLogTest extends TieredCluster {
         startAgain(0, 0);
 
         assertThat(check(" --trust-bucket").exits(1).err().lines().map(String::strip))
-                .contains("command: shelfmark restore topic --topic orders --to orders-restored");
+                .contains("command: shelfmark restore topic --topic orders --to orders-restored --broker-config FILE");
     }
 
     @Test
@@ -215,7 +215,9 @@ final class EarlierLogTest extends TieredCluster {
         withoutPausing(() -> repair(" --retire orders --yes").exits(0));
         assertThat(check("").exits(1).err()).contains("command: shelfmark clean --include OUTSIDE_LOG");
         assertThat(check("").out().lines().skip(1)).singleElement().asString().contains(",3,warning,");
-        clean(" --include OUTSIDE_LOG").exits(0);
+        assertThat(clean(" --include OUTSIDE_LOG --age 60d").exits(0).err())
+                .endsWith("next: make a new plan once the objects of 3 segments are older than --age\n");
+        assertThat(clean(" --include OUTSIDE_LOG").exits(0).err()).endsWith("add --yes to apply it\n");
         clean(" --include OUTSIDE_LOG --yes").exits(0);
 
         assertThat(earlier)

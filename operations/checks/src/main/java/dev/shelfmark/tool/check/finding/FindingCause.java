@@ -208,7 +208,7 @@ public enum FindingCause {
         return switch (this) {
             case UNFINISHED_RESTORE -> "";
             // Giving the records up ends the finding, but should only follow once they are safe.
-            case EARLIER_LOG -> "shelfmark restore topic --topic TOPIC --to TOPIC-restored";
+            case EARLIER_LOG -> "shelfmark restore topic --topic TOPIC --to TOPIC-restored --broker-config FILE";
             default -> remedy.command.replace("KIND", kind.name());
         };
     }

@@ -251,9 +251,14 @@ public final class RestoreTopicCommand extends InspectCommand {
                             + " (docs/guides/restore-topic.md). If some are gone for good, add --skip-missing"
                             + " to copy the rest");
         }
-        if (!skipMissing && plans.stream().anyMatch(plan -> !plan.gaps().isEmpty())) {
-            throw CommandException.refused(
-                    "some of the offsets are not in any known segment; add --skip-missing to copy the rest");
+        List<String> gaps = plans.stream()
+                .flatMap(plan -> plan.gaps().stream()
+                        .map(offsets ->
+                                "offsets " + offsets + " of " + plan.log().name()))
+                .toList();
+        if (!skipMissing && !gaps.isEmpty()) {
+            throw CommandException.refused(Formats.some(gaps) + " are not in any known segment. If you have given them"
+                    + " up, or accept their loss now, add --skip-missing to copy the rest");
         }
     }
 

@@ -300,7 +300,7 @@ final class RestoreTopicPlanTest {
         Shell.Result result = plan("").exits(1);
 
         assertThat(result.out().lines()).contains("0,5,0,2");
-        assertThat(result.err()).contains("some of the offsets are not in any known segment");
+        assertThat(result.err()).contains("offsets 2 to 3 of orders-0 are not in any known segment");
     }
 
     @Test
