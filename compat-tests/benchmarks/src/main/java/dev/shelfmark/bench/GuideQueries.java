@@ -21,6 +21,11 @@ final class GuideQueries {
             "select cluster_id, topic_id, segment_id, start_offset, end_offset, state" + SEGMENTS + """
                     where topic_name = 'orders' and partition = 7 and 84213 between start_offset and end_offset
                       and (state <> 3 or broker_id between -3 and -1)""",
+            "Which offsets were given up",
+            "select cluster_id, gap.* from shelfmark.cluster left join (select cluster_id, topic_name, topic_id, partition,"
+                    + " start_offset, end_offset, leader_epochs, event_timestamp_ms" + SEGMENTS
+                    + "where deleted_at is not null and broker_id = -4) gap using (cluster_id)"
+                    + " order by event_timestamp_ms",
             "Which uploads and deletions",
             "select cluster_id, topic_name, topic_id, partition, segment_id, state, event_timestamp_ms" + SEGMENTS
                     + "where state <> 1 and deleted_at is null order by event_timestamp_ms",
