@@ -89,7 +89,10 @@ final class SilentLeadersBrokerTest {
                             .output())
                     .contains("printed 1 record");
             assertBackupSaysWhatItLacks(cause);
-            assertThat(run("repair --yes" + bucket).exits(4).output()).contains("stuck-0", "min.insync.replicas");
+            // A repair takes the log's end from the leader's epochs, which need no high watermark.
+            assertThat(run("repair --yes" + bucket).exits(1).output())
+                    .contains("--retire damaged")
+                    .doesNotContain("stuck-0", "topic: stuck");
 
             try (RunningMonitor monitor = new RunningMonitor(Ports.free(), connection + bucket)) {
                 awaitLog(monitor, "a round over", cause, "found MISSING_OBJECT in damaged");
