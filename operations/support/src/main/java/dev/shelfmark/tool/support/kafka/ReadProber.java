@@ -23,7 +23,7 @@ final class ReadProber {
         this.leaders = leaders;
     }
 
-    /** See {@link Brokers#probe}. */
+    /** See {@link RecordReads#probe}. */
     ReadProbe probe(TopicPartition partition, long sinceMs, Set<Integer> spared) {
         int id = leaders.replicas.leaderOf(partition).id();
         Replica leader = new Replica(partition, id);
