@@ -56,7 +56,7 @@ public final class BucketComparison implements AutoCloseable {
         index = listed;
         checker.listBucket(listed);
         if (checker.selectsAllTopics()) {
-            checker.distrustBucket(CatalogueMode.IN_USE);
+            checker.dropBucketIfSuspect(CatalogueMode.IN_USE);
         }
     }
 

@@ -147,7 +147,7 @@ public final class CheckCommand extends ToolCommand {
             CheckSession session, ConsistencyChecker checker, @Nullable DataCheck data, Consumer<List<Finding>> found) {
         boolean rowsAreCurrent = checker.whyOutdated().isEmpty();
         if (rowsAreCurrent && !options.trustBucket) {
-            checker.distrustBucket(modeOf(checker.topics().status().state()));
+            checker.dropBucketIfSuspect(modeOf(checker.topics().status().state()));
         }
         CheckSummary summary = checker.check(found);
         if (rowsAreCurrent && data != null) {

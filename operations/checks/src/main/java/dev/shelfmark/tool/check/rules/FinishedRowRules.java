@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides which finished rows consumers can read. It reports the rows whose segments have expired or are not part of
- * the brokers' log, and compares the others with their objects. {@link ObjectRules} reports objects that are missing.
+ * Decides which finished rows consumers can read. It reports the rows that are not part of the brokers' log, and the expired
+ * ones of a paused partition, and compares the others with their objects. {@link ObjectRules} judges missing objects.
  */
 final class FinishedRowRules {
 

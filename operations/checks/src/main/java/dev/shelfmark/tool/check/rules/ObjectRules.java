@@ -43,9 +43,9 @@ final class ObjectRules {
     }
 
     /**
-     * Whether a finished row counts as readable whatever the bucket says, because we may be looking at a replica of the
-     * bucket that is lagging behind. If the leader has to read a lost segment from the bucket, a repair can ask it
-     * instead of waiting.
+     * Whether it is too early to retire a row that lacks objects, or to count it as a gap, because we may be looking at a
+     * replica of the bucket that is lagging behind. It is still reported. If the leader has to read the segment from the
+     * bucket, a repair can ask it instead of waiting.
      */
     static boolean isTooRecentToJudge(PartitionSnapshot snapshot, SegmentRecord row) {
         if (!snapshot.isInFlight(row)) {

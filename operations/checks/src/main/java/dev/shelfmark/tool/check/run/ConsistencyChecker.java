@@ -139,7 +139,7 @@ public final class ConsistencyChecker {
      * {@link WrongBucketCheck} reads the partitions on its own, and a single missing segment can be enough if it is the newest.
      * Later runs then leave the bucket out and say so, instead of reporting a loss, but still report everything else.
      */
-    public void distrustBucket(CatalogueMode mode) {
+    public void dropBucketIfSuspect(CatalogueMode mode) {
         if (index == null) {
             return;
         }

@@ -27,8 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects when the operator has probably named the wrong bucket, before the objects that it lacks are reported as
- * losses. A wrong bucket has no segments of the cluster at all, and an old copy lacks the newest ones. A real loss
- * looks different, because a lifecycle rule or a manual deletion leaves the later uploads in place.
+ * losses. A wrong bucket has no segments of the cluster at all, and an old copy lacks the newest ones. Most real losses
+ * look different, because they leave the later uploads in place. The loss of the newest upload does not, so the operator
+ * then has to vouch for the bucket.
  */
 public final class WrongBucketCheck {
 

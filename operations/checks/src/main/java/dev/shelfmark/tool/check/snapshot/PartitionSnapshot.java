@@ -39,9 +39,10 @@ import org.jspecify.annotations.Nullable;
  *     were not asked, or do not tier the partition
  * @param onDisk the leader's local log; null if it was not fetched. A check run fetches it only when a finding may
  *     depend on its size
- * @param objects the segments in the bucket; null if no bucket is configured. They were listed before the rows were
- *     read, so only a segment that has a row can be newer than the rows
- * @param mayMissObjects whether the bucket may have objects that its listing lacks, so that it proves no loss
+ * @param objects the segments in the bucket; null if no bucket is compared, because none is configured or it may be the
+ *     wrong one. They were listed before the rows were read, so only a segment that has a row can be newer than the rows
+ * @param mayMissObjects whether the listing may lack segments that have no finished row, so that it cannot prove that a
+ *     gap's records are gone. The objects of a finished row are looked up one by one before they count as missing
  * @param mode whether brokers may be writing to the partition
  */
 public record PartitionSnapshot(
@@ -296,7 +297,10 @@ public record PartitionSnapshot(
                 && found.row(now).orElse(row).epochRanges().equals(row.epochRanges());
     }
 
-    /** Whether a segment that consumers can still ask for is missing some of its objects. */
+    /**
+     * Whether a segment that consumers can still ask for is missing some of its objects. That is a loss unless the segment
+     * ends before the {@linkplain #firstRetained first retained offset}.
+     */
     public boolean isLost(SegmentRecord row) {
         return row.state() == COPY_SEGMENT_FINISHED
                 && !topic.existence().isDeleted()
