@@ -176,10 +176,11 @@ public final class CheckCommand extends ToolCommand {
         table.add(findings.stream().filter(this::isSelected).toList(), finding -> Outcome.FOUND);
     }
 
-    /** What was not examined is shown if it could hide a finding of a selected kind. */
+    /** What was not examined is shown if it could hide a finding of a selected kind, and missing objects stand for their gap. */
     private boolean isSelected(Finding finding) {
         return only.isEmpty()
                 || only.contains(finding.kind())
+                || (finding.cause() == FindingCause.ROW_WITHOUT_OBJECT && only.contains(FindingType.GAP))
                 || (finding.cause() == FindingCause.REPLICA_NOT_EXAMINED
                         ? only.contains(FindingType.LATE_REPLICA)
                         : finding.kind() == FindingType.NOT_EXAMINED);
