@@ -117,11 +117,8 @@ final class CopyRetirement {
         describe(this::dispensable).ifPresent(rows -> run.progress().line("would retire " + rows));
     }
 
-    /** Returns whether any row was retired. */
-    boolean apply() {
-        Optional<String> retired = describe(this::retire);
-        retired.ifPresent(rows -> run.progress().line("retired " + rows));
-        return retired.isPresent();
+    void apply() {
+        describe(this::retire).ifPresent(rows -> run.progress().line("retired " + rows));
     }
 
     private Optional<String> describe(Function<Overlap, List<SegmentRecord>> ofPartition) {

@@ -73,12 +73,26 @@ public final class TopicImport {
     private long shownLeft = -1;
 
     /** The cluster that an import reads, the store that it fills, and its connection to the operator. */
-    public record Context(
-            String clusterId,
-            Brokers kafka,
-            CatalogueStore store,
-            ProgressDisplay progress,
-            Cancellation cancellation) {}
+    public static final class Context {
+        private final String clusterId;
+        private final Brokers kafka;
+        private final CatalogueStore store;
+        private final ProgressDisplay progress;
+        private final Cancellation cancellation;
+
+        public Context(
+                String clusterId,
+                Brokers kafka,
+                CatalogueStore store,
+                ProgressDisplay progress,
+                Cancellation cancellation) {
+            this.clusterId = clusterId;
+            this.kafka = kafka;
+            this.store = store;
+            this.progress = progress;
+            this.cancellation = cancellation;
+        }
+    }
 
     /**
      * The limits of an import.
@@ -117,14 +131,14 @@ public final class TopicImport {
 
     /** Imports the records as {@link #run} does, and shows a progress bar. */
     public void runWithProgressBar() {
-        run.progress().startBar(rest().records());
-        loaded = run.progress()::advance;
+        run.progress.startBar(rest().records());
+        loaded = run.progress::advance;
         run();
     }
 
     /** Imports the records. Gives up after several failures in a row without progress. */
     public void run() {
-        try (MetadataReader reader = run.kafka().metadataTopic().reader()) {
+        try (MetadataReader reader = run.kafka.metadataTopic().reader()) {
             runWith(reader);
         }
     }
@@ -156,9 +170,9 @@ public final class TopicImport {
         if (!CommandException.isRetriable(failure) || failuresInARow > ATTEMPTS_WITHOUT_PROGRESS) {
             throw failure;
         }
-        run.cancellation().delayedBy("retrying: " + failure.getMessage());
-        run.progress().line("no answer (" + failure.getMessage() + "); trying again");
-        run.cancellation().pause(limits.pauses().pause(failuresInARow));
+        run.cancellation.delayedBy("retrying: " + failure.getMessage());
+        run.progress.line("no answer (" + failure.getMessage() + "); trying again");
+        run.cancellation.pause(limits.pauses().pause(failuresInARow));
     }
 
     /**
@@ -238,7 +252,7 @@ public final class TopicImport {
         }
 
         private void onRecords(List<MetadataRecord> records, long next) {
-            run.cancellation().check();
+            run.cancellation.check();
             records.forEach(this::decode);
             position = next;
             writes.collectEnded();
@@ -253,7 +267,7 @@ public final class TopicImport {
         }
 
         private void addToWindow(MetadataRecord record, TopicIdPartition partition, MetadataEvent change) {
-            PartitionKey key = KafkaMapping.key(run.clusterId(), partition);
+            PartitionKey key = KafkaMapping.key(run.clusterId, partition);
             if (record.offset() >= applied.getOrDefault(key, 0L)) {
                 List<Event> events = window.computeIfAbsent(key, unused -> new ArrayList<>());
                 // Share the partition object, because a copy in each event would take a third of the window's memory.
@@ -297,9 +311,9 @@ public final class TopicImport {
             findEmpty(toRead).forEach(key -> held.put(key, PartitionReplay.ofEmpty(key)));
             List<PartitionLoad> loads = new ArrayList<>();
             window.forEach((key, events) -> {
-                run.cancellation().check();
+                run.cancellation.check();
                 PartitionReplay replay =
-                        held.containsKey(key) ? held.get(key) : PartitionReplay.read(run.store(), key, events);
+                        held.containsKey(key) ? held.get(key) : PartitionReplay.read(run.store, key, events);
                 loads.addAll(replay.apply(events, loadLimits, skipped, segment -> deleted.accept(key, segment)));
                 if (replay.isFirst()) {
                     held.put(key, replay);
@@ -349,7 +363,7 @@ public final class TopicImport {
 
         private void queue(Supplier<LoadResult> write, long records) {
             writes.add(() -> {
-                run.cancellation().check();
+                run.cancellation.check();
                 require(write.get());
                 return records;
             });
@@ -366,10 +380,10 @@ public final class TopicImport {
      */
     private List<PartitionKey> findEmpty(List<PartitionKey> keys) {
         List<PartitionKey> empty = new ArrayList<>();
-        if (run.store() instanceof BatchVersionReader reader) {
+        if (run.store instanceof BatchVersionReader reader) {
             for (List<PartitionKey> batch : Lists.partition(keys, BatchVersionReader.MAX_PARTITIONS)) {
                 Set<PartitionKey> written =
-                        reader.versions(run.clusterId(), batch).keySet();
+                        reader.versions(run.clusterId, batch).keySet();
                 batch.stream().filter(key -> !written.contains(key)).forEach(empty::add);
             }
         }

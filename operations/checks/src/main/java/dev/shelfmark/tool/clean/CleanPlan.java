@@ -92,7 +92,8 @@ final class CleanPlan {
                     e);
         }
         long[] approved = lines.build().sorted().toArray();
-        return finding -> Arrays.binarySearch(approved, Item.of(finding).fingerprint()) >= 0;
+        return finding -> finding.action() != null
+                && Arrays.binarySearch(approved, Item.of(finding).fingerprint()) >= 0;
     }
 
     private static Item parse(String line, long number, Path saved) {

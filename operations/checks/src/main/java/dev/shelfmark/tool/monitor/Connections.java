@@ -27,7 +27,24 @@ import org.jspecify.annotations.Nullable;
  */
 final class Connections implements AutoCloseable {
 
-    private record Copy(Brokers brokers, TopicCopy topic, boolean topicExists) {}
+    /** A copy of the metadata topic, with the client through which it is read. */
+    private static final class Copy {
+        private final Brokers brokers;
+        private final TopicCopy topic;
+        private final boolean topicExists;
+
+        Copy(Brokers brokers, TopicCopy topic, boolean topicExists) {
+            this.brokers = brokers;
+            this.topic = topic;
+            this.topicExists = topicExists;
+        }
+
+        void close() {
+            try (brokers) {
+                topic.close();
+            }
+        }
+    }
 
     private final ToolContext context;
     private final PrintWriter err;
@@ -118,9 +135,8 @@ final class Connections implements AutoCloseable {
     /** Returns the copy, after it has caught up with the topic. */
     private synchronized TopicCopy currentCopy(boolean topicExists) {
         Copy current = copy;
-        boolean isUsable = current != null && current.topicExists() == topicExists && !renew;
-        TopicCopy topic =
-                current != null && isUsable && current.topic().refresh() ? current.topic() : newCopy(topicExists);
+        boolean isUsable = current != null && current.topicExists == topicExists && !renew;
+        TopicCopy topic = current != null && isUsable && current.topic.refresh() ? current.topic : newCopy(topicExists);
         topic.catchUp();
         return topic;
     }
@@ -144,7 +160,7 @@ final class Connections implements AutoCloseable {
     void shrinkCopy() {
         Copy current = copy;
         if (current != null) {
-            current.topic().forgetDeletions(now());
+            current.topic.forgetDeletions(now());
         }
     }
 
@@ -157,8 +173,7 @@ final class Connections implements AutoCloseable {
         Copy current = copy;
         copy = null;
         if (current != null) {
-            current.topic().close();
-            current.brokers().close();
+            current.close();
         }
     }
 }

@@ -217,6 +217,8 @@ final class EarlierLogTest extends TieredCluster {
         assertThat(check("").out().lines().skip(1)).singleElement().asString().contains(",3,warning,");
         assertThat(clean(" --include OUTSIDE_LOG --age 60d").exits(0).err())
                 .endsWith("next: make a new plan once the objects of 3 segments are older than --age\n");
+        assertThat(clean(" --include OUTSIDE_LOG --age 60d --yes").exits(0).err())
+                .contains("deleted 0 objects");
         assertThat(clean(" --include OUTSIDE_LOG").exits(0).err()).endsWith("add --yes to apply it\n");
         clean(" --include OUTSIDE_LOG --yes").exits(0);
 

@@ -219,8 +219,8 @@ final class LostDisksBrokerTest {
             int offsets = logs.stream().mapToInt(List::size).sum();
             assertThat(report.replaceAll("\\s+", " ")).contains("its earlier log has " + offsets + " offsets");
 
-            String plugin = " --broker-config " + cluster.broker(1).propertiesFile();
-            List<String> commands = List.of(restoreCommands(report).get(0) + plugin + access);
+            String settings = cluster.broker(1).propertiesFile().toString();
+            List<String> commands = List.of(restoreCommands(report).get(0).replace("FILE", settings) + access);
             if (logs.size() > 1) {
                 commands = restoreCommands(exactly(commands.get(0)).exits(1).output());
             }

@@ -58,8 +58,9 @@ public final class SegmentRules {
         List<Finding> findings = new ArrayList<>(finishedRows.findings());
         findings.addAll(missingRows.findings());
         findings.addAll(ObjectRules.damaged(snapshot, coverage));
-        // A lost segment also leaves a gap. A repair needs both findings, but ShownFindings spares the operator a GAP
-        // that missing objects explain in full.
+        // A lost segment also leaves a gap, unless other segments hold its records, or it is too recent to judge.
+        // A repair needs both findings, but ShownFindings spares the operator a GAP that missing objects explain
+        // in full.
         findings.addAll(ObjectRules.missing(snapshot, firstRetained));
         findings.addAll(GapRules.evaluate(snapshot, coverage, lost));
         findings.addAll(DanglingRowRules.evaluate(snapshot, coverage));

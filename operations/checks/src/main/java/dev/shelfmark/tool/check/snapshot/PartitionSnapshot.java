@@ -108,6 +108,8 @@ public record PartitionSnapshot(
         if (info == null || log == null || offsets == null) {
             return goneBefore();
         }
+        // The coverage keeps a lost segment that is too recent to judge. If the leader has dropped its local copy
+        // since, its size must not count towards retention.bytes, where it would excuse an earlier loss.
         List<SegmentRecord> readable = coverage.segments().stream()
                 .filter(segment -> !lacksObjects(segment))
                 .toList();

@@ -70,12 +70,11 @@ record TieredLog(
                 isInBackup);
     }
 
-    /** The oldest log may have begun long before its first live segment, so it also stands for all earlier times. */
     private static SuccessiveLogs.Log logAt(long timeMs, List<SuccessiveLogs.Log> logs) {
         return logs.stream()
                 .filter(log -> log.period().includes(timeMs))
                 .findFirst()
-                .orElse(logs.get(0));
+                .orElseThrow();
     }
 
     /** Returns the log that the new brokers start with. */

@@ -140,6 +140,16 @@ final class RestoreTopicPlanTest {
     }
 
     @Test
+    void onceTheOldDisksAreBackTheLogOfTheMeantimeIsCopied() throws IOException {
+        uploaded(9, 8, 7);
+        orders.elect(0, 0);
+        uploaded(2);
+        leaderStartsAt(0, 0);
+
+        assertThat(plan(withoutKafka()).exits(PASSED).out().lines()).contains("0,1,0,0");
+    }
+
+    @Test
     void whatHadExpiredOfTheEarlierLogIsCopiedOnlyOnRequest() throws IOException {
         deleted(Duration.ofDays(2));
         uploaded(9, 8);

@@ -3,6 +3,7 @@ package dev.shelfmark.tool.storage.reader;
 import dev.shelfmark.store.SegmentRecord;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.NavigableMap;
@@ -32,12 +33,15 @@ public final class SuccessiveLogs {
      * The time during which a partition had a log, as far as its uploads tell. The periods of a partition's logs follow
      * each other without a break, whatever the brokers' clocks said.
      *
+     * @param afterMs the first upload. For the oldest log of a partition that no broker serves it is {@code
+     *     Long.MIN_VALUE}, because that log may have begun long before its rows tell, and a restore that passed it over
+     *     would leave out the whole partition
      * @param untilMs the first upload of the next log, or {@code Long.MAX_VALUE}
      */
-    public record Period(long firstUploadMs, long lastUploadMs, long untilMs) {
+    public record Period(long afterMs, long lastUploadMs, long untilMs) {
         /** Whether this is the newest log that had an upload before the time. */
         public boolean includes(long timeMs) {
-            return firstUploadMs < timeMs && timeMs <= untilMs;
+            return afterMs < timeMs && timeMs <= untilMs;
         }
     }
 
@@ -49,7 +53,7 @@ public final class SuccessiveLogs {
         }
     }
 
-    /** The rows of each log, oldest first. */
+    /** The rows of each log, oldest first, except that a served log always comes last. */
     private final List<List<SegmentRecord>> logs;
 
     private final boolean isLastServed;
@@ -106,11 +110,11 @@ public final class SuccessiveLogs {
      */
     public SuccessiveLogs servedFrom(long start, int firstEpoch) {
         Predicate<SegmentRecord> isOlder = row -> row.leaderEpochs().lastEpoch() < firstEpoch;
-        List<SegmentRecord> newest = logs.isEmpty() ? List.of() : logs.get(logs.size() - 1);
+        List<List<SegmentRecord>> all = withLast(firstEpoch);
+        List<SegmentRecord> newest = all.isEmpty() ? List.of() : all.get(all.size() - 1);
         List<SegmentRecord> displaced = newest.stream()
                 .filter(isOlder.and(row -> row.endOffset() >= start))
                 .toList();
-        List<List<SegmentRecord>> all = new ArrayList<>(logs);
         if (newest.stream().allMatch(isOlder) && (newest.isEmpty() || !displaced.isEmpty())) {
             all.add(List.of());
         } else if (displaced.stream().anyMatch(SegmentRecord::finished)) {
@@ -119,6 +123,17 @@ public final class SuccessiveLogs {
             all.add(all.size() - 1, displaced);
         }
         return new SuccessiveLogs(all, true);
+    }
+
+    /**
+     * Returns the logs, and puts the one that has this epoch last. The leader's first epoch lies in another log than the
+     * newest if the old disks have come back.
+     */
+    private List<List<SegmentRecord>> withLast(int epoch) {
+        List<List<SegmentRecord>> ordered = new ArrayList<>(logs);
+        ordered.sort(Comparator.comparing(log ->
+                log.stream().flatMap(row -> row.epochRanges().stream()).anyMatch(range -> range.epoch() == epoch)));
+        return ordered;
     }
 
     /** Returns the rows of the log that the leader serves, or none if no leader was asked. */
@@ -143,7 +158,7 @@ public final class SuccessiveLogs {
             long lastMs = Math.max(earliestMs, uploads.getMax());
             List<SegmentRecord> next = i + 1 < kept.size() ? kept.get(i + 1) : served();
             Period period = new Period(
-                    Math.max(earliestMs, uploads.getMin()),
+                    i == 0 && !isLastServed ? Long.MIN_VALUE : Math.max(earliestMs, uploads.getMin()),
                     lastMs,
                     Math.max(lastMs + 1, uploadsMs(next, lastMs + 1).getMin()));
             found.add(new Log(kept.get(i), period));

@@ -125,6 +125,28 @@ final class SuccessiveLogsTest {
     }
 
     @Test
+    void aLogWhoseDisksHaveComeBackIsServedAgain() {
+        SegmentRecord old = row(0, 99, 0);
+        SuccessiveLogs logs = split(old, row(0, 79, 3), row(0, 49, 5));
+
+        assertThat(logs.servedFrom(0, 0).served()).containsExactly(old);
+        assertThat(live(logs.servedFrom(0, 0))).containsExactly("0 to 79", "0 to 49");
+        assertThat(live(logs.servedFrom(0, 3))).containsExactly("0 to 99", "0 to 49");
+    }
+
+    /** A deleted row no longer tells when it was uploaded, and this log has had records since the time. */
+    @Test
+    void everyTimeChoosesTheOnlyLogOfADeletedTopicsPartition() {
+        SegmentRecord recent = deleted(row(0, 99, Map.of(0, 0L), 9 * HOUR_MS)).toBuilder()
+                .maxTimestampMs(8 * HOUR_MS)
+                .build();
+
+        assertThat(split(recent).notServed(row -> true))
+                .singleElement()
+                .matches(log -> log.period().includes(HOUR_MS));
+    }
+
+    @Test
     void aBackfilledLogThatHasExpiredDoesNotSeparateThePartitionsOfOneLoss() {
         List<LogChoice.Candidate> candidates = new ArrayList<>();
         for (long lastUploadMs : List.of(HOUR_MS, 2 * HOUR_MS)) {
