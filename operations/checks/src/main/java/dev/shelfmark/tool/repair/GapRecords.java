@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.repair;
 
+import com.google.common.collect.Sets;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.SegmentRecord;
@@ -7,12 +8,14 @@ import dev.shelfmark.tool.check.CheckSession;
 import dev.shelfmark.tool.check.run.ConsistencyChecker;
 import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
 import dev.shelfmark.tool.check.snapshot.TopicExistence;
+import dev.shelfmark.tool.check.snapshot.Topics;
 import dev.shelfmark.tool.support.log.Gap;
 import dev.shelfmark.tool.support.log.GivenUpGaps;
 import dev.shelfmark.tool.support.log.LeaderLog;
 import dev.shelfmark.tool.support.log.LeaderLog.Membership;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The last step of a repair, which brings the catalogue's {@link GivenUpGaps} up to date. If the command is killed before
@@ -30,15 +33,34 @@ final class GapRecords {
         this.executor = new RepairExecutor(session.store().store(), checker::requireRunning);
     }
 
-    /** Ends the records that are out of date, and records the gaps that this run has given up. */
-    void update(List<Gap> givenUp) {
-        Set<PartitionKey> withRecords = checker.partitionsWithGivenUpGaps();
+    /**
+     * Ends the records that are out of date, and records the gaps that this run has given up.
+     *
+     * @return whether all of those gaps are now on record
+     */
+    boolean update(List<Gap> givenUp) {
+        Set<PartitionKey> withRecords = Sets.union(checker.partitionsWithGivenUpGaps(), ofDeletedTopics());
         if (!withRecords.isEmpty()) {
             checker.reloadTopics();
             checker.readEach(withRecords, this::endOutdated);
         }
-        // Records on the leader's disk are not lost yet.
-        givenUp.stream().filter(gap -> gap.position() != Gap.Position.ON_DISK).forEach(this::add);
+        boolean isComplete = true;
+        for (Gap gap : givenUp) {
+            // Records on the leader's disk are not lost yet.
+            if (gap.position() != Gap.Position.ON_DISK) {
+                isComplete &= add(gap);
+            }
+        }
+        return isComplete;
+    }
+
+    /** The checks skip a topic that Kafka has deleted completely, so they have not seen which of those have a record. */
+    private Set<PartitionKey> ofDeletedTopics() {
+        Topics topics = checker.topics();
+        return topics.selected().stream()
+                .filter(topics::isDeletedCompletely)
+                .filter(key -> !recorded(key).isEmpty())
+                .collect(Collectors.toSet());
     }
 
     private void endOutdated(PartitionSnapshot snapshot) {
@@ -62,10 +84,26 @@ final class GapRecords {
         return log != null && Set.of(Membership.EXPIRED, Membership.ABANDONED).contains(log.membershipOf(gap));
     }
 
-    private void add(Gap gap) {
+    /** Returns false if the leader lacks some of the gap's epochs, without which a record could excuse another log's loss. */
+    private boolean add(Gap gap) {
         PartitionKey key = KafkaMapping.key(checker.clusterId(), gap.partition());
-        GivenUpGaps.read(session.listing(), key)
+        recorded(key)
                 .toGiveUp(gap, checker.now())
                 .forEach(row -> executor.putGapRow(key, gap.partition().topic(), row));
+        if (recorded(key).includes(gap)) {
+            return true;
+        }
+        session.progress()
+                .warning("offsets " + gap.start() + " to " + gap.last() + " of "
+                        + gap.partition().topicPartition()
+                        + " still count as a loss, because no leader has told their epochs. Replace a late replica if there is one"
+                        + " (docs/guides/late-replicas.md), and then run 'shelfmark repair --retire "
+                        + gap.partition().topic() + "'");
+        return false;
+    }
+
+    private GivenUpGaps recorded(PartitionKey key) {
+        checker.requireRunning();
+        return GivenUpGaps.read(session.listing(), key);
     }
 }

@@ -194,6 +194,38 @@ final class GivenUpGapsTest extends TieredCluster {
     }
 
     @Test
+    void aGapWhoseEpochsTheLeaderLacksIsRecordedOnceAWholeReplicaLeads() {
+        shell.logStart(TOPIC, 7, 0, -1);
+        shell.brokers.epochEnds.put(2, 400L);
+        row(lost);
+
+        assertThat(repair(RETIRE).exits(1).err())
+                .containsIgnoringWhitespaces("offsets 100 to 199 of orders-7 still count as a loss");
+        assertThat(recorded()).isEmpty();
+
+        shell.logStart(TOPIC, 7, 0, 2);
+        shell.brokers.epochEnds.clear();
+        repair(RETIRE).exits(0);
+        assertThat(recorded()).containsExactly("100-199 in [2] after 0 days");
+    }
+
+    @Test
+    void theRecordEndsAfterKafkaHasDeletedTheTopicsLastSegment() throws IOException {
+        giveUpTheLostSegment();
+        for (SegmentRecord row : rows().stream().filter(SegmentRecord::finished).toList()) {
+            loseObjects(row);
+            row(in(DELETE_SEGMENT_FINISHED, row));
+        }
+        shell.brokers.topics.clear();
+        shell.brokers.localStarts.clear();
+        shell.topic(new UUID(1, 1), "others", -1);
+
+        repair(" --yes").exits(0);
+
+        assertThat(recorded()).isEmpty();
+    }
+
+    @Test
     void theRecordOfADeletedTopicEndsSoThatItsSummaryCanGo() {
         giveUpTheLostSegment();
         shell.brokers.topics.clear();
