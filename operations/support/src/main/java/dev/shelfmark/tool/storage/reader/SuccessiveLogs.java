@@ -156,7 +156,7 @@ public final class SuccessiveLogs {
         for (int i = 0; i < kept.size(); i++) {
             LongSummaryStatistics uploads = uploadsMs(kept.get(i), earliestMs);
             long lastMs = Math.max(earliestMs, uploads.getMax());
-            List<SegmentRecord> next = i + 1 < kept.size() ? kept.get(i + 1) : served();
+            List<SegmentRecord> next = i + 1 < kept.size() ? kept.get(i + 1) : servedSince(lastMs);
             Period period = new Period(
                     i == 0 && !isLastServed ? Long.MIN_VALUE : Math.max(earliestMs, uploads.getMin()),
                     lastMs,
@@ -165,6 +165,11 @@ public final class SuccessiveLogs {
             earliestMs = period.untilMs();
         }
         return found;
+    }
+
+    /** A served log whose disks have come back also has rows from before the other logs. */
+    private List<SegmentRecord> servedSince(long timeMs) {
+        return served().stream().filter(row -> row.eventTimestampMs() > timeMs).toList();
     }
 
     /**

@@ -132,6 +132,9 @@ final class SuccessiveLogsTest {
         assertThat(logs.servedFrom(0, 0).served()).containsExactly(old);
         assertThat(live(logs.servedFrom(0, 0))).containsExactly("0 to 79", "0 to 49");
         assertThat(live(logs.servedFrom(0, 3))).containsExactly("0 to 99", "0 to 49");
+        assertThat(logs.servedFrom(0, 0).notServed(row -> true))
+                .last()
+                .matches(log -> log.period().includes(6 * HOUR_MS), "is chosen by the time when the disks came back");
     }
 
     /** A deleted row no longer tells when it was uploaded, and this log has had records since the time. */
