@@ -93,8 +93,11 @@ final class LeavingBrokersBrokerTest {
         topics.values().forEach(topic -> topic.awaitTiered(0));
         loseEpochs(2, "cordon-three", "cordon-two", "gone-late");
         loseEpochs(3, "gone-whole");
-        // This also creates __consumer_offsets, which Kafka could not place beside a cordoned broker.
         assertThat(new ReplicasCommandLine(shell, "*").list()).hasSize(4);
+        // The cure saves its assignments in __consumer_offsets, which Kafka could not create beside a cordoned broker.
+        Kafka.answer(
+                shared.cluster().admin().listConsumerGroupOffsets("any").partitionsToOffsetAndMetadata(),
+                "creating the topic of the groups' offsets");
     }
 
     private void create(String name, String minInSync, Integer... replicas) {
