@@ -33,25 +33,15 @@ final class GapRecords {
         this.executor = new RepairExecutor(session.store().store(), checker::requireRunning);
     }
 
-    /**
-     * Ends the records that are out of date, and records the gaps that this run has given up.
-     *
-     * @return whether all of those gaps are now on record
-     */
-    boolean update(List<Gap> givenUp) {
+    /** Ends the records that are out of date, and records the gaps that this run has given up. */
+    void update(List<Gap> givenUp) {
         Set<PartitionKey> withRecords = Sets.union(checker.partitionsWithGivenUpGaps(), ofDeletedTopics());
         if (!withRecords.isEmpty()) {
             checker.reloadTopics();
             checker.readEach(withRecords, this::endOutdated);
         }
-        boolean isComplete = true;
-        for (Gap gap : givenUp) {
-            // Records on the leader's disk are not lost yet.
-            if (gap.position() != Gap.Position.ON_DISK) {
-                isComplete &= add(gap);
-            }
-        }
-        return isComplete;
+        // Records on the leader's disk are not lost yet.
+        givenUp.stream().filter(gap -> gap.position() != Gap.Position.ON_DISK).forEach(this::add);
     }
 
     /** The checks skip a topic that Kafka has deleted completely, so they have not seen which of those have a record. */
@@ -84,22 +74,22 @@ final class GapRecords {
         return log != null && Set.of(Membership.EXPIRED, Membership.ABANDONED).contains(log.membershipOf(gap));
     }
 
-    /** Returns false if the leader lacks some of the gap's epochs, without which a record could excuse another log's loss. */
-    private boolean add(Gap gap) {
+    /**
+     * Only offsets with a known epoch are recorded, because others could excuse the loss of another log. That is no reason
+     * to fail the repair, since a leader also lacks the epochs of expired offsets after a crash has set its log start back.
+     */
+    private void add(Gap gap) {
         PartitionKey key = KafkaMapping.key(checker.clusterId(), gap.partition());
-        recorded(key)
-                .toGiveUp(gap, checker.now())
-                .forEach(row -> executor.putGapRow(key, gap.partition().topic(), row));
-        if (recorded(key).includes(gap)) {
-            return true;
+        String topic = gap.partition().topic();
+        recorded(key).toGiveUp(gap, checker.now()).forEach(row -> executor.putGapRow(key, topic, row));
+        if (!recorded(key).includes(gap)) {
+            session.progress()
+                    .warning("offsets " + gap.start() + " to " + gap.last() + " of "
+                            + gap.partition().topicPartition()
+                            + " are not on record as given up, because their leader does not know their epochs. If 'shelfmark check' still"
+                            + " reports the gap once another replica leads, run 'shelfmark repair --retire " + topic
+                            + "'");
         }
-        session.progress()
-                .warning("offsets " + gap.start() + " to " + gap.last() + " of "
-                        + gap.partition().topicPartition()
-                        + " still count as a loss, because no leader has told their epochs. Replace a late replica if there is one"
-                        + " (docs/guides/late-replicas.md), and then run 'shelfmark repair --retire "
-                        + gap.partition().topic() + "'");
-        return false;
     }
 
     private GivenUpGaps recorded(PartitionKey key) {

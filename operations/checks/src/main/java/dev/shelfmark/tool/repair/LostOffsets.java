@@ -125,11 +125,11 @@ final class LostOffsets {
         return gap != null && gap.position() != Position.ON_DISK && (inUse.contains(gap) || paused.contains(gap));
     }
 
-    /** Records what was given up, looks at the groups again, and returns whether the gaps are on record and the groups still safe. */
+    /** Records what was given up, looks at the groups again, and returns whether all are still safe. */
     boolean afterRepair() {
-        boolean isRecorded = new GapRecords(session, checker).update(cleared);
+        new GapRecords(session, checker).update(cleared);
         print("gave up ", cleared);
-        return rechecks.stream().filter(recheck -> !recheck.isStillClear()).count() == 0 && isRecorded;
+        return rechecks.stream().filter(recheck -> !recheck.isStillClear()).count() == 0;
     }
 
     /** Returns the ranges of the gaps that some running broker would not take consumers past. */

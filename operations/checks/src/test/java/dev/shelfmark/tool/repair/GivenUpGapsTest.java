@@ -199,8 +199,8 @@ final class GivenUpGapsTest extends TieredCluster {
         shell.brokers.epochEnds.put(2, 400L);
         row(lost);
 
-        assertThat(repair(RETIRE).exits(1).err())
-                .containsIgnoringWhitespaces("offsets 100 to 199 of orders-7 still count as a loss");
+        assertThat(repair(RETIRE).exits(0).err())
+                .containsIgnoringWhitespaces("offsets 100 to 199 of orders-7 are not on record");
         assertThat(recorded()).isEmpty();
 
         shell.logStart(TOPIC, 7, 0, 2);
