@@ -54,12 +54,8 @@ final class LeftOutRecordsBrokerTest {
                         .brokers(2)
                         .catalogue(catalogue.brokerProperties())
                         .brokerConfig("rlmm.config.retention.protection.enable", "false")
-                        // If the emptied broker is unfenced before it has reported its new directory, Kafka elects it
-                        // only in its periodic round, which by default comes every five minutes.
-                        .brokerConfig("unclean.leader.election.interval.ms", "1000")
                         .startAsNew(catalogue)) {
-            TieredTopic topic =
-                    cluster.create(TopicSpec.named("orders", 2).with("unclean.leader.election.enable", "true"));
+            TieredTopic topic = cluster.create(TopicSpec.named("orders", 2));
             TieredTopic target =
                     cluster.create(new TopicSpec("copy", List.of(List.of(1)), Map.of("retention.ms", "-1")));
             writeWithinAnotherProducersTransaction(topic);
@@ -68,7 +64,7 @@ final class LeftOutRecordsBrokerTest {
             FileTrees.copy(cluster.remoteTier(), versions);
 
             returnEmpty(cluster, cluster.broker(2));
-            topic.awaitLeader(0, leader -> leader.id() == 2);
+            topic.electUncleanly(0);
             TwoBrokers.eventually(
                     "the segments to be deleted",
                     () -> assertThat(topic.remoteSegments(0))

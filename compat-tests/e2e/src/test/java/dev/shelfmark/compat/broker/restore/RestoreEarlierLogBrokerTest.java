@@ -50,11 +50,7 @@ class RestoreEarlierLogBrokerTest {
     void theFirstLogsComeBackAtTheirOldOffsets() throws Exception {
         SkippedBackEnds.abortIfNamed("postgres");
         try (JdbcCatalogue catalogue = JdbcCatalogue.start();
-                TestCluster cluster = LostCluster.builder(catalogue)
-                        .brokers(2)
-                        // Otherwise Kafka may elect the emptied broker only in a round that comes every five minutes.
-                        .brokerConfig("unclean.leader.election.interval.ms", "1000")
-                        .startAfter(catalogue::register)) {
+                TestCluster cluster = LostCluster.builder(catalogue).brokers(2).startAfter(catalogue::register)) {
             Drill drill = new Drill(cluster, new LostCluster(cluster, catalogue));
             RecoveryBrokerTest.copy(catalogue.server(), JdbcCatalogue.DATABASE, "without_rows");
             drill.tierAndBackUp();
@@ -140,7 +136,7 @@ class RestoreEarlierLogBrokerTest {
             broker.start();
             cluster.awaitUp(broker);
             for (TieredTopic topic : List.of(idle, busy, late, twice)) {
-                topic.awaitLeader(0, leader -> leader.id() == 2);
+                topic.electUncleanly(0);
             }
         }
 
