@@ -33,6 +33,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.awaitility.Awaitility;
@@ -127,6 +128,10 @@ final class LostDisksBrokerTest {
             cluster.broker(1).stop();
             empty(cluster.broker(1));
             start(cluster.brokers(), topics);
+            // As the guide says, because Kafka never lowers the offset up to which a running broker takes its log for
+            // tiered.
+            cluster.broker(2).stop();
+            start(List.of(cluster.broker(2)), topics);
             busy.lead(0, 2, List.of(2, 1));
             tierMore(busy, 100);
             tierMore(trimmed, 100);
@@ -206,6 +211,8 @@ final class LostDisksBrokerTest {
             brokers.forEach(Broker::start);
             brokers.forEach(cluster::awaitUp);
             for (TieredTopic topic : topics) {
+                // An unclean election could choose the follower that has kept its disk.
+                topic.electIfLeaderless(0, ElectionType.PREFERRED);
                 topic.awaitInSync(0, Set.of(1, 2));
                 topic.await(0, "empty", now -> now.end() == 0);
             }

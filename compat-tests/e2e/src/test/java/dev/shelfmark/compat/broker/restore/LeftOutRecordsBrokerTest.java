@@ -24,6 +24,7 @@ import java.util.Map;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -64,7 +65,7 @@ final class LeftOutRecordsBrokerTest {
             FileTrees.copy(cluster.remoteTier(), versions);
 
             returnEmpty(cluster, cluster.broker(2));
-            topic.electUncleanly(0);
+            topic.electIfLeaderless(0, ElectionType.UNCLEAN);
             TwoBrokers.eventually(
                     "the segments to be deleted",
                     () -> assertThat(topic.remoteSegments(0))

@@ -28,6 +28,7 @@ import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -136,7 +137,7 @@ class RestoreEarlierLogBrokerTest {
             broker.start();
             cluster.awaitUp(broker);
             for (TieredTopic topic : List.of(idle, busy, late, twice)) {
-                topic.electUncleanly(0);
+                topic.electIfLeaderless(0, ElectionType.UNCLEAN);
             }
         }
 
