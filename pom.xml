@@ -4,7 +4,7 @@
 
   <groupId>dev.shelfmark</groupId>
   <artifactId>shelfmark</artifactId>
-  <version>0.12.0</version>
+  <version>0.13.0</version>
   <packaging>pom</packaging>
   <name>Shelfmark</name>
   <description>The catalogue for Apache Kafka's tiered storage, kept in a database.</description>

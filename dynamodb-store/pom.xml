@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.shelfmark</groupId>
     <artifactId>shelfmark</artifactId>
-    <version>0.12.0</version>
+    <version>0.13.0</version>
   </parent>
 
   <artifactId>shelfmark-dynamodb-store</artifactId>

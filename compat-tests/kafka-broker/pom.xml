@@ -9,7 +9,7 @@
 
   <groupId>dev.shelfmark</groupId>
   <artifactId>shelfmark-kafka-broker</artifactId>
-  <version>0.12.0</version>
+  <version>0.13.0</version>
   <packaging>pom</packaging>
   <name>Shelfmark: a Kafka broker for tests</name>
 

@@ -8,7 +8,7 @@
 
   <groupId>dev.shelfmark</groupId>
   <artifactId>shelfmark-neighbours</artifactId>
-  <version>0.12.0</version>
+  <version>0.13.0</version>
   <packaging>pom</packaging>
   <name>Shelfmark: the libraries of other plugins, for tests</name>
 

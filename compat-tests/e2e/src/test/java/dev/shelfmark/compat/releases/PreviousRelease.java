@@ -19,9 +19,9 @@ import org.apache.kafka.server.log.remote.storage.RemoteLogMetadataManager;
 /** The plugin and the command of the previous release. They are built from the repository's history once, and kept in {@code target}. */
 public final class PreviousRelease {
 
-    static final String VERSION = "0.11.0";
+    static final String VERSION = "0.12.0";
 
-    private static final String COMMIT = "ee56821c203f449e7582b532b1a61fc9fb4c2ebd";
+    private static final String COMMIT = "2df89c1cf1090632899afca0a917d60de2e5abcb";
     private static final Path SOURCES = Path.of("target/releases", VERSION).toAbsolutePath();
     private static final Duration BUILD_LIMIT = Duration.ofMinutes(15);
 
