@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * to wait, because the broker has lost touch with its controller or the replica lacks its earlier leader epochs, gets that
  * exception too, so that Kafka does not count a failed upload.
  *
+ * <p>A follower whose log was on disk when the broker started gets the same exception for ten seconds when it asks for the
+ * highest tiered offset, so that it can truncate first.
+ *
  * <p>If no segment holds an offset inside the log, a lookup on those threads gets the next segment, so that consumers
  * pass the gap. Every other caller gets an empty answer. A leader also answers those threads from memory for as long as
  * an outage of the database lasts.

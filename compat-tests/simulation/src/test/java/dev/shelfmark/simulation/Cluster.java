@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
@@ -29,6 +30,9 @@ final class Cluster {
     /** How long a broker needs to start, before the controller gives it partitions. */
     private static final Duration START = Duration.ofSeconds(6);
 
+    /** A follower that has a leader fetches within this time, and truncates if it has to. */
+    private static final Duration FIRST_FETCH = Duration.ofSeconds(9);
+
     private final EventLoop loop;
     private final Database database;
     private final Map<Integer, BrokerProcess> processes = new TreeMap<>();
@@ -38,6 +42,11 @@ final class Cluster {
 
     /** Whether producers write. Otherwise all partitions are idle. */
     boolean isProducing = true;
+
+    /** How many followers have truncated tiered offsets right after their start, and how many were restarted for that. */
+    int truncationsAtStart;
+
+    int restartsAfterTruncation;
 
     Cluster(EventLoop loop, Database database) {
         this.loop = loop;
@@ -77,14 +86,28 @@ final class Cluster {
         loop.schedule(START, () -> {
             if (process.isRunning()) {
                 registered.add(process);
-                Set<TopicIdPartition> followed = new HashSet<>();
-                partitions.stream()
-                        .filter(partition -> partition.isTiered && partition.replicas.containsKey(broker))
-                        .forEach(partition -> followed.add(partition.id));
-                process.plugin.onPartitionLeadershipChanges(Set.of(), followed);
+                followAtFirst(process);
                 electWhereNeeded();
             }
         });
+    }
+
+    /** A broker starts as the follower of all its partitions, and Kafka polls for them before they have fetched. */
+    private void followAtFirst(BrokerProcess process) {
+        List<Partition> followed = partitions.stream()
+                .filter(partition -> partition.isTiered && partition.replicas.containsKey(process.id))
+                .toList();
+        process.plugin.onPartitionLeadershipChanges(
+                Set.of(), followed.stream().map(partition -> partition.id).collect(Collectors.toSet()));
+        for (Partition partition : followed) {
+            Replica follower = partition.replica(process.id);
+            follower.startEndsAtNanos = loop.nanoTime() + FIRST_FETCH.toNanos();
+            loop.schedule(Duration.ZERO, () -> {
+                if (partitions.contains(partition) && partition.replicas.containsValue(follower)) {
+                    runFollowersTasks(partition, follower);
+                }
+            });
+        }
     }
 
     /** What the plugin reads from a broker's log directories. */
@@ -103,6 +126,14 @@ final class Cluster {
         @Override
         public Set<Path> folders(String topic, PartitionKey key) {
             return Set.of();
+        }
+
+        @Override
+        public Optional<Set<String>> folderNames() {
+            return Optional.of(partitions.stream()
+                    .filter(partition -> partition.replicas.containsKey(broker) && partition.replica(broker).logEnd > 0)
+                    .map(partition -> partition.id.topicPartition().toString())
+                    .collect(Collectors.toSet()));
         }
 
         @Override
@@ -285,6 +316,7 @@ final class Cluster {
         }
         partition.leadership = new Leadership(process(leader), partition, loop);
         partition.leaderEpoch++;
+        partition.replica(leader).startEndsAtNanos = Long.MIN_VALUE;
         if (!partition.isTiered) {
             return;
         }
@@ -338,6 +370,7 @@ final class Cluster {
     /** If neither its own disk nor the leader's has what a follower needs next, it starts over behind a tiered segment. */
     private void fetch(Partition partition, Replica follower, Replica leader) throws RemoteStorageException {
         long common = follower.divergenceFrom(leader);
+        boolean hasDiverged = common < follower.logEnd;
         long firstLocal = Math.max(leader.localStart(), leader.logStart);
         if (common >= firstLocal && common >= follower.localStart()) {
             follower.truncateTo(common);
@@ -355,10 +388,35 @@ final class Cluster {
             // A segment of a lost lineage is only good as far as the leader's log agrees with it.
             follower.restartAt(leader.hasRecordsOf(before.get()) ? before.get().endOffset() + 1 : firstLocal, leader);
         }
+        long cut = follower.logEnd;
         follower.epochs.putAll(leader.epochs);
         follower.logEnd = leader.logEnd;
         follower.raiseLogStart(leader.logStart);
         follower.isInSync = true;
+        if (hasDiverged) {
+            onTruncation(partition, follower, cut);
+        }
+    }
+
+    /**
+     * A replica that has truncated below its highest tiered offset would delete new records before their upload. The plugin
+     * must spare a follower that has just started. Any other replica needs a restart, with either manager.
+     */
+    private void onTruncation(Partition partition, Replica follower, long cut) {
+        BrokerProcess process = process(follower.broker);
+        boolean hasJustStarted = loop.nanoTime() < follower.startEndsAtNanos;
+        if (follower.highestTiered < cut) {
+            boolean wasTiered = partition.bucket.values().stream().anyMatch(object -> object.endOffset() >= cut);
+            truncationsAtStart += hasJustStarted && wasTiered ? 1 : 0;
+        } else if (hasJustStarted) {
+            process.violate("was told that " + partition + " is tiered up to offset " + follower.highestTiered
+                    + " before it had truncated to " + cut);
+        } else if (process.isRunning()) {
+            loop.note("broker " + process.id + " has truncated tiered offsets of " + partition);
+            restartsAfterTruncation++;
+            stop(process);
+            start(process.id, process.disk);
+        }
     }
 
     private void runLeadersTasks(Partition partition) {

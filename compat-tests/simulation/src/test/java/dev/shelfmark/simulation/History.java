@@ -109,6 +109,14 @@ final class History {
         return cluster.partitions().stream().anyMatch(partition -> partition.passes > 0);
     }
 
+    boolean hasTruncatedAtAStart() {
+        return cluster.truncationsAtStart > 0;
+    }
+
+    boolean hasRestartedAfterATruncation() {
+        return cluster.restartsAfterTruncation > 0;
+    }
+
     boolean neededRepair() {
         return neededRepair;
     }
@@ -167,11 +175,7 @@ final class History {
             case TOPIC_IS_CREATED -> cluster.createTopic(Cluster.BROKERS);
             case TOPIC_IS_DELETED -> withAPartition(cluster::deleteTopic);
             case COPY_OF_A_BROKER_STARTS -> startCopy();
-            case BROKER_RESTARTS ->
-                withARunningBroker(process -> {
-                    cluster.stop(process);
-                    startLater(process.id, process.disk);
-                });
+            case BROKER_RESTARTS -> withARunningBroker(this::restart);
             case BROKER_IS_KILLED -> soon(() -> withARunningBroker(this::kill));
             case FAILOVER_AND_KILL ->
                 soon(() -> {
@@ -349,6 +353,11 @@ final class History {
         loop.schedule(Duration.ofSeconds(3), () -> checkThatCopyStaysOut(process, partition));
     }
 
+    private void restart(BrokerProcess process) {
+        cluster.stop(process);
+        startLater(process.id, process.disk);
+    }
+
     private void kill(BrokerProcess process) {
         cluster.kill(process);
         startLater(process.id, process.disk);
@@ -424,13 +433,20 @@ final class History {
         after(down.plusSeconds(12), () -> {});
     }
 
-    /** The new leader lacks records. It may also have some that the others lack, so that an earlier epoch returns. */
+    /**
+     * The new leader lacks records. It may also have some that the others lack, so that an earlier epoch returns. The old
+     * leader may be down meanwhile, and then truncates when it returns.
+     */
     private void electUncleanly(Partition partition) {
         Replica replica = loop.chance(50) ? aReplicaOf(partition) : cluster.deposeWithUnreplicatedRecords(partition);
         replica.isLagging = true;
         after(loop.seconds(3, 30), () -> {
             replica.isLagging = false;
             if (cluster.partitions().contains(partition) && partition.replicas.containsValue(replica)) {
+                Leadership old = cluster.leadershipOf(partition);
+                if (old != null && old.log != replica && loop.chance(50)) {
+                    restart(old.broker);
+                }
                 cluster.electUncleanly(partition, replica.broker);
                 if (loop.chance(50)) {
                     after(loop.seconds(0, 15), () -> cause(Fault.FAILOVER_AND_LEADER_MOVE));

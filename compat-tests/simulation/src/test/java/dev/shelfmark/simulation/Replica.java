@@ -47,6 +47,9 @@ final class Replica {
     /** What the plugin has said is tiered. Kafka has it only in memory. */
     long highestTiered = -1;
 
+    /** Until when it still counts as a follower that has just started, and that Kafka's own manager would tell nothing. */
+    long startEndsAtNanos = Long.MIN_VALUE;
+
     Replica(int broker) {
         this.broker = broker;
     }
@@ -127,13 +130,11 @@ final class Replica {
         return 0;
     }
 
-    /** Unlike Kafka, this also lowers what it counts as tiered. Kafka would lose records without any fault of the catalogue. */
+    /** Like Kafka, this does not lower what the replica counts as tiered. */
     void truncateTo(long offset) {
         logEnd = offset;
         epochs.values().removeIf(start -> start >= offset);
         segments.removeIf(start -> start > offset);
-
-        highestTiered = Math.min(highestTiered, offset - 1);
     }
 
     /** Drops all local records, and continues at an offset of the leader's log. */

@@ -39,10 +39,21 @@ class SimulationTest {
     @Tag("integration")
     void nineHundredMoreHistories() {
         int repairs = 0;
+        int earlyTruncations = 0;
+        int lateTruncations = 0;
         for (long seed = 100; seed < 1_000; seed++) {
-            repairs += run(seed).neededRepair() ? 1 : 0;
+            History history = run(seed);
+            repairs += history.neededRepair() ? 1 : 0;
+            earlyTruncations += history.hasTruncatedAtAStart() ? 1 : 0;
+            lateTruncations += history.hasRestartedAfterATruncation() ? 1 : 0;
         }
         assertThat(repairs).as("histories that end in a repair").isBetween(3, 100);
+        assertThat(earlyTruncations)
+                .as("histories in which a follower truncates tiered offsets right after its start")
+                .isGreaterThan(10);
+        assertThat(lateTruncations)
+                .as("histories in which a running follower does so, and is restarted")
+                .isGreaterThan(10);
     }
 
     @Test

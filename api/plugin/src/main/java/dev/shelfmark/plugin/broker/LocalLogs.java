@@ -5,6 +5,7 @@ import static org.apache.kafka.server.log.remote.storage.RemoteLogSegmentState.C
 import dev.shelfmark.store.PartitionKey;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 
@@ -36,6 +37,12 @@ public interface LocalLogs {
      * @throws IOException if a folder cannot be read
      */
     Set<Path> folders(String topic, PartitionKey key) throws IOException;
+
+    /**
+     * Returns the names of all folders in the broker's log directories, such as {@code orders-0}, or empty if not all
+     * log directories are known. The names of some files may be among them.
+     */
+    Optional<Set<String>> folderNames();
 
     /**
      * Where a log starts.

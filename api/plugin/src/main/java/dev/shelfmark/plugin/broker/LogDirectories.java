@@ -157,6 +157,19 @@ public final class LogDirectories implements LocalLogs {
         return folders;
     }
 
+    @Override
+    public Optional<Set<String>> folderNames() {
+        if (belongToABroker() && !areAllKnown()) {
+            return Optional.empty();
+        }
+        return Optional.of(all().stream().flatMap(LogDirectories::namesIn).collect(Collectors.toSet()));
+    }
+
+    /** Kafka loads no log from a directory that cannot be listed, so such a directory counts as empty. */
+    private static Stream<String> namesIn(Path directory) {
+        return Stream.ofNullable(directory.toFile().list()).flatMap(Stream::of);
+    }
+
     /**
      * Reads each folder that a replica has in the known log directories, including the copy of an unfinished move.
      *
@@ -230,10 +243,7 @@ public final class LogDirectories implements LocalLogs {
         long modifiedMs = directory.toFile().lastModified();
         Listing known = listings.get(directory);
         if (known == null || known.modifiedMs() != modifiedMs) {
-            // Kafka loads no log from a directory that cannot be listed.
-            Map<String, List<Path>> suffixed = Stream.ofNullable(
-                            directory.toFile().list())
-                    .flatMap(Stream::of)
+            Map<String, List<Path>> suffixed = namesIn(directory)
                     .map(SUFFIXED::matcher)
                     .filter(Matcher::matches)
                     .collect(Collectors.groupingBy(

@@ -8,6 +8,7 @@ import dev.shelfmark.plugin.broker.BrokerThread;
 import dev.shelfmark.plugin.broker.ControllerContact;
 import dev.shelfmark.plugin.broker.LogStartProtection;
 import dev.shelfmark.plugin.broker.MetadataThread;
+import dev.shelfmark.plugin.broker.RestartedFollowers;
 import dev.shelfmark.plugin.broker.RetentionCycles;
 import dev.shelfmark.plugin.join.LateReplicas;
 import dev.shelfmark.plugin.writes.DeletionWrites;
@@ -33,7 +34,8 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
  * The entry point for Kafka's reads, writes and leadership callbacks. Each method implements one call for both sources
  * of truth, and the {@link Bridge} chooses between them. Lists also pass through {@link RetentionCycles} and
  * {@link LogStartProtection}, which keep Kafka from deleting too much. {@link ControllerContact} holds back a leader
- * that Kafka may have replaced, and {@link LateReplicas} one that lacks its earlier epochs. Thread-safe.
+ * that Kafka may have replaced, {@link LateReplicas} one that lacks its earlier epochs, and {@link RestartedFollowers} a
+ * follower that may yet have to truncate. Thread-safe.
  */
 public final class BrokerCalls {
 
@@ -45,6 +47,7 @@ public final class BrokerCalls {
     private final LogStartProtection logStart;
     private final ControllerContact contact;
     private final LateReplicas lateReplicas;
+    private final RestartedFollowers restartedFollowers;
     private final MetadataThread metadataThread;
 
     public BrokerCalls(
@@ -56,6 +59,7 @@ public final class BrokerCalls {
             LogStartProtection logStart,
             ControllerContact contact,
             LateReplicas lateReplicas,
+            RestartedFollowers restartedFollowers,
             MetadataThread metadataThread) {
         this.bridge = bridge;
         this.reads = reads;
@@ -65,6 +69,7 @@ public final class BrokerCalls {
         this.logStart = logStart;
         this.contact = contact;
         this.lateReplicas = lateReplicas;
+        this.restartedFollowers = restartedFollowers;
         this.metadataThread = metadataThread;
     }
 
@@ -115,6 +120,7 @@ public final class BrokerCalls {
     }
 
     public Optional<Long> highestOffset(TopicIdPartition partition, int epoch) throws RemoteStorageException {
+        restartedFollowers.check(partition);
         Optional<Long> highest = read(
                 Read.HIGHEST_OFFSET,
                 () -> reads.highestOffset(partition, epoch),
@@ -231,6 +237,7 @@ public final class BrokerCalls {
         retention.onBecomeLeader(leaders);
         retention.onResignation(followers);
         lateReplicas.onLeadershipChanges(leaders, followers);
+        restartedFollowers.onLeadershipChanges(leaders, followers);
         announcements.onLeadershipChanges(leaders, followers);
         bridge.onLeadershipChanges(leaders, followers);
     }
@@ -239,6 +246,7 @@ public final class BrokerCalls {
     public void onStopPartitions(Set<TopicIdPartition> partitions) {
         retention.onStopPartitions(partitions);
         lateReplicas.onStopPartitions(partitions);
+        restartedFollowers.forget(partitions);
         announcements.onStopPartitions(partitions);
         bridge.onStopPartitions(partitions);
     }
@@ -247,6 +255,7 @@ public final class BrokerCalls {
     public boolean isReady(TopicIdPartition partition) {
         // Each of Kafka's tasks begins with this call, so the thread's previous retention cycle is over.
         retention.end();
+        restartedFollowers.onPoll(partition);
         // Refusing the lists is not enough, because a leader without any epoch moves its log start offset unasked.
         if (BrokerThread.runsALeadersTask() && lateReplicas.mustWait(partition)) {
             return false;

@@ -99,6 +99,20 @@ class LogDirectoriesTest {
         assertThat(directories.folders("orders", ORDERS)).containsExactlyInAnyOrder(old, renamed);
     }
 
+    @Test
+    void theFoldersOfAllLogDirectoriesAreNamedOrNoneAtAll() throws Exception {
+        Path second = logDirectory("second", BROKER);
+        log(first.resolve("orders-0"), ORDERS.topicId(), 260);
+        log(second.resolve("orders-1"), ORDERS.topicId(), 260);
+        assertThat(directories.folderNames()).isEmpty();
+
+        inJmx(first);
+        inJmx(second);
+        inJmx(disks.resolve("failed"));
+
+        assertThat(directories.folderNames().orElseThrow()).contains("orders-0", "orders-1");
+    }
+
     /** Kafka's metrics have this shape. */
     public interface GaugeMXBean {
         long getValue();

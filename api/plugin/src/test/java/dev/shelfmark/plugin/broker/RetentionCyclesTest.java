@@ -106,6 +106,11 @@ final class RetentionCyclesTest {
         }
 
         @Override
+        public Optional<Set<String>> folderNames() {
+            return Optional.of(Set.of());
+        }
+
+        @Override
         public Set<Path> folders(String topic, PartitionKey key) {
             looksAtDisks++;
             return folders;

@@ -63,6 +63,11 @@ final class TrailTest {
         }
 
         @Override
+        public Optional<Set<String>> folderNames() {
+            return Optional.of(Set.of());
+        }
+
+        @Override
         public Set<Path> folders(String topic, PartitionKey key) {
             return Set.of();
         }

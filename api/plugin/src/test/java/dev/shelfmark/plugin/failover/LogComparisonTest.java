@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -52,6 +53,11 @@ class LogComparisonTest {
                 throw new IOException("Input/output error");
             }
             return lastRemote;
+        }
+
+        @Override
+        public Optional<Set<String>> folderNames() {
+            return Optional.of(Set.of());
         }
 
         @Override

@@ -99,9 +99,17 @@ class KafkaVersionsBrokerTest {
         }
     }
 
-    /** These come late, because they also examine the calls of the scenarios before them. */
     @Nested
     @Order(7)
+    class Followers extends FollowerScenarios {
+        Followers() {
+            super(KafkaVersionsBrokerTest.this.shared);
+        }
+    }
+
+    /** These come late, because they also examine the calls of the scenarios before them. */
+    @Nested
+    @Order(8)
     class Threads extends ThreadScenarios {
         Threads() {
             super(KafkaVersionsBrokerTest.this.shared);
@@ -109,7 +117,7 @@ class KafkaVersionsBrokerTest {
     }
 
     @Nested
-    @Order(8)
+    @Order(9)
     class StartAndStop extends StartAndStopScenarios {
         StartAndStop() {
             super(KafkaVersionsBrokerTest.this.shared);
