@@ -1,6 +1,7 @@
 package dev.shelfmark.compat.broker.migration;
 
 import static dev.shelfmark.compat.broker.migration.MigrationPage.GUIDE;
+import static dev.shelfmark.compat.broker.migration.MigrationPage.README;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.compat.broker.Broker;
@@ -99,6 +100,7 @@ public @Order(1) // It takes longest, and would otherwise run on its own at the 
                 .exits(0)
                 .output();
         assertThat(rehearsal).contains("no obstacles", "Nothing was changed");
+        assertThatTheReadmeShows(rehearsal);
         String printed = administrator
                 .run(GUIDE.commandAfter("## 4. ").toArray(String[]::new))
                 .exits(0)
@@ -115,6 +117,19 @@ public @Order(1) // It takes longest, and would otherwise run on its own at the 
                         .resolve("passwords/shelfmark_broker.password")
                         .toString());
         return new Imported(shelfmark, lines);
+    }
+
+    /** The README repeats the guide's rehearsal, with its output, and the guide's lines for the brokers. */
+    private static void assertThatTheReadmeShows(String rehearsal) {
+        String section = "## Use it on your cluster";
+        assertThat(README.commandAfter(section)).isEqualTo(GUIDE.commandAfter("## 3. "));
+        assertThat(README.fileAfter(section)).isEqualTo(GUIDE.fileAfter("## 5. "));
+        // On a busy machine, the command also says what it is waiting for.
+        assertThat(linesOf(rehearsal)).containsSubsequence(linesOf(README.outputAfter(section)));
+    }
+
+    private static List<String> linesOf(String output) {
+        return output.replaceAll("cluster [\\w-]{22}", "cluster ID").lines().toList();
     }
 
     /** The command knows only the first broker, which is never frozen. */

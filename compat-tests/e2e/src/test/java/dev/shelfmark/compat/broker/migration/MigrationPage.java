@@ -14,11 +14,13 @@ import java.util.regex.Pattern;
 
 /** The commands and files of a page about the migration, so that a test follows the page as an operator does. */
 enum MigrationPage {
+    README("README.md"),
     GUIDE("docs/guides/migration.md"),
     ROLLBACK("docs/guides/rollback.md");
 
     private static final Pattern COMMAND = Pattern.compile("(?m)^(?:\\w+=\\S+ |sudo (?:-u kafka )?)?shelfmark (.*)$");
     private static final Pattern FILE = Pattern.compile("(?s)```properties\n(.*?)```");
+    private static final Pattern OUTPUT = Pattern.compile("(?s)```text\n(.*?)```");
 
     private final String path;
 
@@ -29,6 +31,11 @@ enum MigrationPage {
     /** Returns the arguments of the first {@code shelfmark} command after a text. */
     List<String> commandAfter(String text) {
         return List.of(firstAfter(text, COMMAND).split(" ", -1));
+    }
+
+    /** Returns the first output of a command after a text. */
+    String outputAfter(String text) {
+        return firstAfter(text, OUTPUT);
     }
 
     /** Returns the first properties file after a text. */
