@@ -101,9 +101,17 @@ final class RestartedFollowerTest {
     }
 
     private void start() {
+        configure(ClusterState.READY);
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(30))
+                .pollInterval(Duration.ofMillis(10))
+                .until(() -> broker.isReady(partitionOf("any")));
+    }
+
+    private void configure(ClusterState state) {
         SwitchableProvider.server(cluster)
                 .database
-                .putCluster(new ClusterRecord(cluster, ClusterState.READY, 1, Instant.EPOCH, "test", ""));
+                .putCluster(new ClusterRecord(cluster, state, 1, Instant.EPOCH, "test", ""));
         broker.configure(Map.of(
                 "store",
                 "switchable",
@@ -115,10 +123,6 @@ final class RestartedFollowerTest {
                 72,
                 "log.dir",
                 logDirectory.toString()));
-        Awaitility.await()
-                .atMost(Duration.ofSeconds(30))
-                .pollInterval(Duration.ofMillis(10))
-                .until(() -> broker.isReady(partitionOf("any")));
     }
 
     private void follow(TopicIdPartition... partitions) {
@@ -150,6 +154,15 @@ final class RestartedFollowerTest {
         assertWaits(orders);
         passMillis(1);
         assertIsAnswered(orders);
+    }
+
+    @Test
+    void itAlsoWaitsWhileKafkasTopicIsTheSourceOfTruth() {
+        configure(ClusterState.IMPORTING);
+
+        follow(orders);
+
+        assertWaits(orders);
     }
 
     @Test
@@ -205,15 +218,14 @@ final class RestartedFollowerTest {
     }
 
     @Test
-    void aNewTopicDoesNotWaitInThePlaceOfADeletedOne() throws Exception {
+    void aReplicaThatIsMovedAwayAndBackIsNewAndDoesNotWait() throws Exception {
         start();
         follow(orders);
         broker.onStopPartitions(Set.of(orders));
-        TopicIdPartition successor = partitionOf("orders");
 
-        follow(successor);
+        follow(orders);
 
-        assertIsAnswered(successor);
+        assertIsAnswered(orders);
     }
 
     @Test

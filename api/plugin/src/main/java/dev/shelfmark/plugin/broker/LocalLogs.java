@@ -40,7 +40,8 @@ public interface LocalLogs {
 
     /**
      * Returns the names of all folders in the broker's log directories, such as {@code orders-0}, or empty if not all
-     * log directories are known. The names of some files may be among them.
+     * log directories are known. The copy of an unfinished move counts under its partition's name, because a starting
+     * broker makes it the log if the original's disk has failed. The names of some files may be among them.
      */
     Optional<Set<String>> folderNames();
 

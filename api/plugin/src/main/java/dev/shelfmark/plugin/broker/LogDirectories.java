@@ -162,7 +162,10 @@ public final class LogDirectories implements LocalLogs {
         if (belongToABroker() && !areAllKnown()) {
             return Optional.empty();
         }
-        return Optional.of(all().stream().flatMap(LogDirectories::namesIn).collect(Collectors.toSet()));
+        return Optional.of(all().stream()
+                .flatMap(LogDirectories::namesIn)
+                .map(name -> name.endsWith(FUTURE) ? SUFFIXED.matcher(name).replaceFirst("$1") : name)
+                .collect(Collectors.toSet()));
     }
 
     /** Kafka loads no log from a directory that cannot be listed, so such a directory counts as empty. */

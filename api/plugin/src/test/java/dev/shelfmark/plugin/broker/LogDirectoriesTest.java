@@ -104,13 +104,17 @@ class LogDirectoriesTest {
         Path second = logDirectory("second", BROKER);
         log(first.resolve("orders-0"), ORDERS.topicId(), 260);
         log(second.resolve("orders-1"), ORDERS.topicId(), 260);
+        log(second.resolve("orders-2.5a1b-future"), ORDERS.topicId(), 260);
+        log(second.resolve("orders-3.5a1b-stray"), ORDERS.topicId(), 260);
         assertThat(directories.folderNames()).isEmpty();
 
         inJmx(first);
         inJmx(second);
         inJmx(disks.resolve("failed"));
 
-        assertThat(directories.folderNames().orElseThrow()).contains("orders-0", "orders-1");
+        assertThat(directories.folderNames().orElseThrow())
+                .contains("orders-0", "orders-1", "orders-2")
+                .doesNotContain("orders-3");
     }
 
     /** Kafka's metrics have this shape. */
