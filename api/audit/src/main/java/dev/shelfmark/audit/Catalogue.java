@@ -122,7 +122,8 @@ public interface Catalogue extends AutoCloseable {
     /**
      * Returns the topics of the selected {@linkplain #partitions partitions}, with the totals of the segments that match the
      * filter. Unless the filter names states, only {@link Segment.State#COPY_SEGMENT_FINISHED} counts. A partition in which
-     * no segment matches is included, with totals of zero.
+     * no segment matches is included, with totals of zero. A record that {@linkplain Segment#standsForGap stands for a gap}
+     * never counts.
      *
      * <p>PostgreSQL adds up the segments itself. On DynamoDB, this method reads every live segment of the partitions.
      *

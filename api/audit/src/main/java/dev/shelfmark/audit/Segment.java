@@ -60,10 +60,18 @@ public record Segment(
      * Whether this is no segment, but the record of a gap that an operator has given up with {@code shelfmark repair}.
      * It has the gap's offsets and leader epochs, and {@link #changedAt} says when they were given up. Its state is
      * {@link State#DELETE_SEGMENT_FINISHED}, its {@link #brokerId} is -4, and it is not purged while the gap lasts. When
-     * a repair ends the record, the broker id becomes -5.
+     * a repair ends the record, the broker id becomes -5, and only {@link #standsForGap} remains true.
      */
     public boolean isGivenUpGap() {
         return state == State.DELETE_SEGMENT_FINISHED && brokerId == SegmentRecord.GIVEN_UP_GAP;
+    }
+
+    /**
+     * Whether this is the record of a {@linkplain #isGivenUpGap given-up gap}, even if a repair has ended it. Such a record
+     * has never had objects, and counts in no {@link Totals}, so leave it out when you count deleted segments yourself.
+     */
+    public boolean standsForGap() {
+        return isGivenUpGap() || (state == State.DELETE_SEGMENT_FINISHED && brokerId == SegmentRecord.ENDED_GAP);
     }
 
     /** The states of a segment, with Kafka's names. */

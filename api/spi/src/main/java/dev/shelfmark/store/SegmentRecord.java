@@ -43,6 +43,9 @@ public record SegmentRecord(
     /** The {@code brokerId} of a record that {@linkplain #isGivenUpGap stands for a given-up gap}. */
     public static final int GIVEN_UP_GAP = -4;
 
+    /** The {@code brokerId} of such a record once a repair has ended it. */
+    public static final int ENDED_GAP = -5;
+
     public SegmentRecord {
         Objects.requireNonNull(segmentId, "segmentId");
         Objects.requireNonNull(leaderEpochs, "leaderEpochs");
@@ -61,10 +64,15 @@ public record SegmentRecord(
     /**
      * Whether this record stands for offsets that an operator has given up, rather than for a segment. It counts as a
      * deleted segment, so that brokers ignore it, but a store must never purge it. A repair ends the record by replacing
-     * it with one that has another {@code brokerId}, and the retention of deleted segments counts from then.
+     * it with one that has {@link #ENDED_GAP}, and the retention of deleted segments counts from then.
      */
     public boolean isGivenUpGap() {
         return brokerId == GIVEN_UP_GAP && !state.live();
+    }
+
+    /** Whether this is the record of a given-up gap, ended or not, so that it has never had objects. */
+    public boolean standsForGap() {
+        return (brokerId == GIVEN_UP_GAP || brokerId == ENDED_GAP) && !state.live();
     }
 
     /** Whether the offset is between the segment's start and end offsets, regardless of the epoch. */

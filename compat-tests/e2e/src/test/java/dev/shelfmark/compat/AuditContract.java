@@ -10,6 +10,8 @@ import dev.shelfmark.audit.Changes;
 import dev.shelfmark.audit.Filter;
 import dev.shelfmark.audit.HistoryGapException;
 import dev.shelfmark.audit.Partition;
+import dev.shelfmark.audit.Segment;
+import dev.shelfmark.audit.Topic;
 import dev.shelfmark.audit.internal.ListingCatalogue;
 import dev.shelfmark.catalogue.CatalogueListener;
 import dev.shelfmark.catalogue.CatalogueSettings;
@@ -205,6 +207,41 @@ abstract class AuditContract extends StoreContract {
         assertThat(listing.historySince(busy.key(), later.minusSeconds(3600).toEpochMilli(), null, 100)
                         .items())
                 .hasSize(40);
+    }
+
+    @Test
+    @DisplayName("The record of a gap, ended or not, is listed but counts in no total")
+    void theRecordOfAGapCountsInNoTotal() {
+        TestPartition partition = TestPartition.of(store(), newCluster());
+        SegmentState deleted = SegmentState.DELETE_SEGMENT_FINISHED;
+        partition.put(
+                of(deleted, 0, 99).toBuilder().brokerId(SegmentRecord.ENDED_GAP).build());
+        partition.put(of(deleted, 100, 199));
+        partition.put(of(deleted, 200, 299).toBuilder()
+                .brokerId(SegmentRecord.GIVEN_UP_GAP)
+                .build());
+        Catalogue catalogue =
+                ListingCatalogue.of(store(), closeLater(harness().listing(StoreListener.NONE)), Clock.systemUTC());
+        Filter ofCluster = Filter.all().cluster(partition.key().clusterId());
+
+        for (Filter filter : List.of(
+                ofCluster.states(Segment.State.DELETE_SEGMENT_FINISHED),
+                ofCluster.states(List.of(Segment.State.values())))) {
+            List<Segment> counted = new ArrayList<>();
+            List<Topic> topics = catalogue.topics(filter, counted::add);
+
+            assertThat(counted).map(Segment::startOffset).containsExactly(100L);
+            assertThat(topics).map(Topic::totals).singleElement().satisfies(totals -> {
+                assertThat(totals.segments()).isOne();
+                assertThat(totals.startOffset()).hasValue(100);
+                assertThat(totals.endOffset()).hasValue(199);
+            });
+            assertThat(catalogue.topics(filter)).isEqualTo(topics);
+            assertThat(catalogue.segments(filter))
+                    .filteredOn(Segment::standsForGap)
+                    .map(Segment::startOffset)
+                    .containsExactlyInAnyOrder(0L, 200L);
+        }
     }
 
     private static SegmentRecord of(SegmentState state, long start, long end) {

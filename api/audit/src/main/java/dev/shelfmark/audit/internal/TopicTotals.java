@@ -54,7 +54,7 @@ final class TopicTotals {
     private void addRows(List<ListedPartition> some, BiConsumer<Partition, SegmentRecord> counted) {
         rows.segments(some, conditions).forEachRemaining(found -> {
             Partition partition = Values.partition(found.partition());
-            found.segments().forEach(record -> {
+            found.segments().filter(record -> !record.standsForGap()).forEach(record -> {
                 add(found.partition(), SegmentSum.of(record, newSinceMs));
                 counted.accept(partition, record);
             });

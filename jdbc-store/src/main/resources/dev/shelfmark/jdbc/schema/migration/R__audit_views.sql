@@ -219,7 +219,7 @@ from (
     where partition_id = p.partition_id and deleted_at is not null
   ) other
 ) s;
-comment on view segments is 'One row per segment, including deleted segments until they are purged. changed_at comes from the broker''s clock, and deleted_at from the database''s.';
+comment on view segments is 'One row per segment, including deleted segments until they are purged. A deleted row with the broker_id -4 or -5 is no segment, but the record of a given-up gap. changed_at comes from the broker''s clock, and deleted_at from the database''s.';
 
 create or replace view partitions as
 select q.cluster_id, q.topic, q.topic_id, q.partition, refused.*,

@@ -213,6 +213,8 @@ public final class SegmentsCommand extends InspectCommand {
     private @Nullable List<String> objectKeys(Segment segment) {
         if (layout == null) {
             return null;
+        } else if (segment.standsForGap()) {
+            return List.of();
         }
         Partition partition = segment.partition();
         SegmentName name = new SegmentName(
