@@ -1,12 +1,14 @@
 package dev.shelfmark.tool.inspect;
 
 import com.google.common.collect.Maps;
+import com.google.common.collect.RangeSet;
 import dev.shelfmark.audit.Lookup;
 import dev.shelfmark.audit.Lookup.Candidate;
 import dev.shelfmark.audit.Partition;
 import dev.shelfmark.audit.Segment;
 import dev.shelfmark.audit.internal.CurrentLog;
 import dev.shelfmark.audit.internal.OffsetLookup;
+import dev.shelfmark.audit.internal.Values;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionKey;
 import dev.shelfmark.store.admin.CatalogueListing;
@@ -18,6 +20,7 @@ import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.Leaders;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TolerantLeaders;
+import dev.shelfmark.tool.support.log.GivenUpGaps;
 import dev.shelfmark.tool.support.log.LeaderLog;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,6 +32,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
@@ -50,6 +54,8 @@ final class SegmentLookup {
     private static final int NAMED_PARTITIONS = 5;
 
     private final Question question;
+    private final CatalogueListing listing;
+    private final List<Partition> catalogued;
     private final @Nullable Brokers brokers;
     private final @Nullable Leaders leaders;
     private final @Nullable String clusterOfBrokers;
@@ -57,17 +63,24 @@ final class SegmentLookup {
     private final Map<TopicPartition, Answer<LeaderLog>> leaderLogs = new HashMap<>();
 
     /** Asks the brokers for the logs of the selected partitions, including those that have not uploaded anything yet. */
-    SegmentLookup(Question question, PartitionFilter selection, List<Partition> catalogued, @Nullable Brokers brokers) {
+    SegmentLookup(
+            Question question,
+            CatalogueListing listing,
+            PartitionFilter selection,
+            List<Partition> catalogued,
+            @Nullable Brokers brokers) {
         this.question = question;
+        this.listing = listing;
+        this.catalogued = catalogued;
         this.brokers = brokers;
         this.clusterOfBrokers = brokers == null ? null : brokers.clusterId();
         this.leaders = brokers == null ? null : new TolerantLeaders(brokers);
         if (brokers != null && leaders != null) {
-            askForLogs(brokers, leaders, selection, catalogued);
+            askForLogs(brokers, leaders, selection);
         }
     }
 
-    private void askForLogs(Brokers brokers, Leaders leaders, PartitionFilter selection, List<Partition> catalogued) {
+    private void askForLogs(Brokers brokers, Leaders leaders, PartitionFilter selection) {
         String cluster = brokers.clusterId();
         Predicate<TopicIdPartition> isSelected = id -> selection.selects(
                 new PartitionKey(cluster, KafkaMapping.uuid(id.topicId()), id.partition()), id.topic());
@@ -81,7 +94,7 @@ final class SegmentLookup {
                 logs.keySet().stream().map(TopicIdPartition::topicPartition).collect(Collectors.toSet())));
     }
 
-    Lookup in(CatalogueListing listing, Partition partition) {
+    Lookup in(Partition partition) {
         if (brokers == null || !partition.cluster().equals(clusterOfBrokers)) {
             return ask(new OffsetLookup(listing, partition, null), 0);
         }
@@ -164,7 +177,7 @@ final class SegmentLookup {
                 ? "offset " + question.offset() + (question.epoch() == null ? "" : " in epoch " + question.epoch())
                 : "a record dated " + question.timestamp() + " or later";
         if (brokers == null) {
-            return CommandException.refused("no readable tiered segment has " + wanted
+            return CommandException.refused("no readable tiered segment has " + wanted + gapsWithoutBrokers()
                     + ". To see whether the record is on the brokers' disks, add --bootstrap-server HOST:PORT");
         }
         List<String> places = logs.entrySet().stream()
@@ -172,7 +185,7 @@ final class SegmentLookup {
                                 log -> !log.map(this::isOnDisk).orElse(false)))
                         .thenComparing(log -> log.getKey().topic())
                         .thenComparing(log -> log.getKey().partition()))
-                .map(log -> "in " + log.getKey().topicPartition() + ", " + whereIn(log.getValue()))
+                .map(log -> "in " + log.getKey().topicPartition() + ", " + whereIn(log.getKey(), log.getValue()))
                 .limit(NAMED_PARTITIONS)
                 .toList();
         return CommandException.refused("no readable tiered segment has " + wanted
@@ -192,7 +205,7 @@ final class SegmentLookup {
                                 .anyMatch(newestMs -> !timestamp.isAfter(Instant.ofEpochMilli(newestMs))));
     }
 
-    private String whereIn(Answer<PartitionLog> answer) {
+    private String whereIn(TopicIdPartition partition, Answer<PartitionLog> answer) {
         PartitionLog log = answer.known().orElse(null);
         if (log == null) {
             return "the log is unknown, because "
@@ -211,7 +224,35 @@ final class SegmentLookup {
             return "the log ends before offset " + log.end();
         }
         return question.epoch() == null
-                ? "Kafka expects that offset in the remote storage, so run 'shelfmark check'"
+                ? gapInLeadersLog(partition)
+                        .orElse("Kafka expects that offset in the remote storage, so run 'shelfmark check'")
                 : "that offset may have another epoch, so leave out --epoch";
+    }
+
+    private Optional<String> gapInLeadersLog(TopicIdPartition partition) {
+        PartitionKey key = KafkaMapping.key(Objects.requireNonNull(clusterOfBrokers), partition);
+        return Objects.requireNonNull(leaderLogs.get(partition.topicPartition()))
+                .known()
+                .flatMap(log -> givenUpGap(key, gaps -> gaps.offsetsIn(log)));
+    }
+
+    /** Each partition costs a listing of its deleted rows, so a lookup in many partitions does without their gaps. */
+    private String gapsWithoutBrokers() {
+        if (question.timestamp() != null || question.epoch() != null || catalogued.size() > NAMED_PARTITIONS) {
+            return "";
+        }
+        List<String> places = catalogued.stream()
+                .flatMap(partition -> givenUpGap(Values.key(partition), gaps -> gaps.offsetsBetween(List.of()))
+                        .map(gap -> "in " + partition + ", " + gap)
+                        .stream())
+                .toList();
+        return places.isEmpty() ? "" : ": " + String.join("; ", places);
+    }
+
+    /** Names the given-up gap that contains the offset, which no readable segment holds. */
+    private Optional<String> givenUpGap(PartitionKey key, Function<GivenUpGaps, RangeSet<Long>> ofThisLog) {
+        return Optional.ofNullable(
+                        ofThisLog.apply(GivenUpGaps.read(listing, key)).rangeContaining(question.offset()))
+                .map(gap -> "offsets " + gap.lowerEndpoint() + " to " + (gap.upperEndpoint() - 1) + " were given up");
     }
 }

@@ -165,11 +165,11 @@ public final class SegmentsCommand extends InspectCommand {
     private void printLookup(CatalogueReader reader, Table<Row> rows) {
         List<Partition> partitions = catalogue(reader).partitions(reader.filter(filter()));
         SegmentLookup.Question question = new SegmentLookup.Question(offset == null ? 0 : offset, epoch, timestamp);
-        SegmentLookup lookup = new SegmentLookup(question, filter(), partitions, brokers());
+        SegmentLookup lookup = new SegmentLookup(question, reader.listing(), filter(), partitions, brokers());
         boolean answered = false;
         for (Partition partition : partitions) {
             context().requireRunning();
-            Lookup found = lookup.in(reader.listing(), partition);
+            Lookup found = lookup.in(partition);
             found.candidates().forEach(candidate -> rows.add(row(candidate.segment(), candidate)));
             answered |= found.segment().isPresent();
         }

@@ -22,7 +22,6 @@ import dev.shelfmark.tool.support.listing.InspectCommand;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -34,7 +33,7 @@ import picocli.CommandLine.Option;
         name = "report",
         description = {
             "Writes a self-contained HTML report with totals, uploads per day, the biggest topics, a"
-                    + " map of each partition's offsets, and the findings of 'check'.",
+                    + " map of each partition's offsets, and the findings and notes of 'check'.",
             "With a store, it needs the auditor's privileges. The report uses the brokers if they are configured, and"
                     + " the bucket if the configuration file names one. The exit code is 1 if something could not be examined,"
                     + " and is not affected by findings."
@@ -105,14 +104,13 @@ public final class ReportCommand extends InspectCommand {
 
     /** If the bucket cannot be listed, the report says so and does without it. */
     private CheckSummary check(Supplier<ConsistencyChecker> newChecker, boolean ownsBucket, Report report) {
-        Consumer<List<Finding>> found = findings -> findings.forEach(finding -> add(finding, report));
         boolean isListed = false;
         try (BucketComparison bucket = ownsBucket ? BucketComparison.ofFile(spec(), context()) : null) {
             if (bucket != null) {
                 ConsistencyChecker checker = newChecker.get();
                 bucket.listFor(checker);
                 isListed = true;
-                CheckSummary summary = checker.check(found);
+                CheckSummary summary = check(checker, report);
                 if (filter().topic() != null && report.has(FindingType.MISSING_OBJECT)) {
                     bucket.doubtAboutTopic(checker).ifPresent(doubt -> warn(report, doubt));
                 }
@@ -127,7 +125,19 @@ public final class ReportCommand extends InspectCommand {
             exitWith(ExitCode.REFUSED.code());
         }
         report.noteMissingBucket();
-        return newChecker.get().check(found);
+        return check(newChecker.get(), report);
+    }
+
+    /** The notes name what is no finding, but what an auditor still has to know, above all the given-up gaps. */
+    private CheckSummary check(ConsistencyChecker checker, Report report) {
+        CheckSummary summary = checker.check(findings -> findings.forEach(finding -> add(finding, report)));
+        List<String> notes = checker.notes().stream()
+                .map(note -> "Cluster " + checker.clusterId() + ": " + note + ".")
+                .toList();
+        if (!notes.isEmpty()) {
+            report.summarize(new Report.Section("Notes", notes));
+        }
+        return summary;
     }
 
     private void add(Finding finding, Report report) {
