@@ -138,7 +138,7 @@ public final class ClusterStatus {
     }
 
     public QuarantineStatus quarantines() {
-        return new QuarantineStatus(coordination().orElse(null));
+        return new QuarantineStatus(this);
     }
 
     /**
@@ -205,6 +205,13 @@ public final class ClusterStatus {
         return coordination()
                 .filter(state -> state.broker(brokerId).registration().state() == BrokerRegistration.State.STOPPED)
                 .isPresent();
+    }
+
+    /** Whether Kafka or the heartbeats show that a broker is down, or cut off from either of them. */
+    boolean isAbsent(int brokerId) {
+        return activeInKafka().filter(active -> !active.contains(brokerId)).isPresent()
+                || stored.heartbeats().value().stream()
+                        .anyMatch(beat -> beat.brokerId() == brokerId && !isRecent(beat));
     }
 
     /** The brokers that Kafka shows as active; empty if Kafka was not asked. */

@@ -54,6 +54,17 @@ public final class NextSteps {
 
     private NextSteps() {}
 
+    /**
+     * Says what ends a quarantine that only a broker which is down could withdraw. We cannot ignore the quarantine at once,
+     * because the broker may only be cut off. The other brokers mark it as stopped after five minutes of silence.
+     */
+    static String forAbsentBroker(String clusterId, int brokerId) {
+        return "the quarantine of broker " + brokerId + " outlasts a repair, so start that broker, or wait until"
+                + " another broker has seen it stay silent for five minutes. If it is gone for good, run"
+                + " 'kafka-cluster.sh unregister --id " + brokerId + "', and then 'shelfmark state forget-broker "
+                + clusterId + " " + brokerId + "'";
+    }
+
     /** Returns a step with a capital letter and a full stop. */
     public static String asSentence(String step) {
         return step.isEmpty() ? "" : Character.toUpperCase(step.charAt(0)) + step.substring(1) + ".";

@@ -113,7 +113,7 @@ begin
   end if;
   raise exception 'rows of %-% in cluster % may be missing, because of a broker''s quarantine', topic, partition, cluster_id
     using errcode = 'object_not_in_prerequisite_state',
-          detail = '''shelfmark check'' lists the quarantined partitions, and says how to repair them.',
+          detail = '''shelfmark check'' lists the quarantined partitions, and says what ends each quarantine.',
           hint = 'To ask about other topics, add a condition on topic.'
                  ' To see the remaining rows anyway, run "begin; set local shelfmark.show_outdated = on" before the query, and "commit" after it.';
 end

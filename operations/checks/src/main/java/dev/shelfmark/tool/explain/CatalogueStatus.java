@@ -1,7 +1,6 @@
 package dev.shelfmark.tool.explain;
 
 import dev.shelfmark.audit.status.ClusterStatus;
-import dev.shelfmark.audit.status.NextSteps;
 import dev.shelfmark.audit.status.Problem;
 import dev.shelfmark.audit.status.QuarantineStatus;
 import dev.shelfmark.store.PartitionKey;
@@ -14,6 +13,7 @@ import dev.shelfmark.tool.explain.Statement.Situation;
 import dev.shelfmark.tool.explain.Statement.Subject;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -76,21 +76,20 @@ record CatalogueStatus(
     private static List<Statement> explainQuarantines(
             ClusterStatus status, CatalogueListing listing, TopicLookup.Topic topic) {
         QuarantineStatus quarantines = status.quarantines();
-        Map<String, List<Integer>> byCause = new TreeMap<>();
+        Map<Problem, List<Integer>> byCause = new TreeMap<>(Comparator.comparing(Problem::text));
         for (PartitionKey key : topic.keys()) {
             List<Quarantine> ofPartition = quarantines.readQuarantines(listing, key);
             if (!ofPartition.isEmpty()) {
-                byCause.computeIfAbsent(QuarantineStatus.describe(ofPartition), unused -> new ArrayList<>())
+                byCause.computeIfAbsent(quarantines.problemOf(key, ofPartition), unused -> new ArrayList<>())
                         .add(key.partition());
             }
         }
-        String next = NextSteps.asSentence(NextSteps.FOR_QUARANTINE);
         List<Statement> statements = new ArrayList<>();
         byCause.forEach((cause, partitions) -> {
-            String text = name(partitions) + ", because " + cause
+            String text = name(partitions) + ", because " + cause.text()
                     + ". Uploads and remote deletions are paused there, and tiered reads can fail. Rows may be"
                     + " missing, so the remote figures below may be too low.";
-            Statement statement = Statement.ofFinding(Subject.CATALOGUE, FindingType.QUARANTINED, text, next);
+            Statement statement = Statement.ofFinding(Subject.CATALOGUE, FindingType.QUARANTINED, text, cause.advice());
             statements.add(statement.about(partitions, statement.text()));
         });
         return statements;
