@@ -130,6 +130,7 @@ final class PartitionRepair implements Repair {
         if (resumed > 0) {
             session.print("verified " + Formats.count(resumed, "partition")
                     + ": tiered storage will resume there within seconds");
+            checker.readStatus().quarantines().stepsAfterRepair(attempted).forEach(session.progress()::next);
         }
         return finish(planOfOthers);
     }

@@ -2,6 +2,7 @@ package dev.shelfmark.tool.check.run;
 
 import static dev.shelfmark.store.SegmentState.COPY_SEGMENT_FINISHED;
 
+import dev.shelfmark.audit.status.Problem;
 import dev.shelfmark.retry.Backoff;
 import dev.shelfmark.retry.Ticker;
 import dev.shelfmark.store.cluster.Quarantine;
@@ -76,9 +77,12 @@ final class PartitionCheck {
 
     private List<Finding> quarantineOf(PartitionSnapshot snapshot) {
         List<Quarantine> quarantines = topics.quarantineStatus().quarantinesAt(snapshot.key(), versionOf(snapshot));
-        return mode == CatalogueMode.IN_USE && !quarantines.isEmpty()
-                ? List.of(Finding.ofQuarantines(snapshot.place(), quarantines))
-                : List.of();
+        if (mode != CatalogueMode.IN_USE || quarantines.isEmpty()) {
+            return List.of();
+        }
+        Problem problem = topics.quarantineStatus().problemOf(snapshot.key(), quarantines);
+        return List.of(Finding.of(FindingCause.QUARANTINED, snapshot.place(), problem.text())
+                .withAdvice(problem.advice()));
     }
 
     /**
