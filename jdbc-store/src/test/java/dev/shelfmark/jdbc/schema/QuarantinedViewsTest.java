@@ -17,15 +17,23 @@ import dev.shelfmark.store.cluster.BrokerRegistration;
 import dev.shelfmark.store.cluster.BrokerStatus;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.store.cluster.CoordinationState;
+import dev.shelfmark.store.cluster.ProcessRefusal;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.store.cluster.QuarantineNotice;
 import dev.shelfmark.store.cluster.QuarantinedPartition;
+import dev.shelfmark.store.cluster.Refusal;
 import dev.shelfmark.store.cluster.RepairLock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -33,13 +41,19 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The views fail for a partition that a broker has quarantined, because a missing row would read as "no such segment". */
+/**
+ * The views fail for a partition that a broker has quarantined, and for a cluster whose brokers refuse the catalogue,
+ * because a missing row would read as "no such segment".
+ */
 @Tag("integration")
 final class QuarantinedViewsTest {
 
     private static final String CLUSTER = "cluster-a";
     private static final String CATALOGUE = "catalogue";
     private static final String REFUSAL = "rows of orders-7 in cluster cluster-a may be missing";
+    private static final String PAUSE = "rows of cluster cluster-a may be missing";
+    private static final Refusal OLD_BACKUP =
+            new Refusal(Refusal.Kind.OLDER_CATALOGUE, CATALOGUE, Set.of("later"), "it has gone back");
     private static final String OF_ORDERS = "select count(*) from shelfmark_audit.segments where topic = 'orders'";
 
     private final TestDatabase database = TestServer.shared().database().withCluster(CLUSTER, ClusterState.READY);
@@ -65,6 +79,11 @@ final class QuarantinedViewsTest {
         store.putBrokerRecord(CLUSTER, new BrokerRecord(1, 1, status));
     }
 
+    private void pause(String catalogueId) {
+        store.putBrokerRecord(
+                CLUSTER, new BrokerRecord(1, 1, BrokerStatus.of(catalogueId).withPause(OLD_BACKUP)));
+    }
+
     private static List<String> queriesIn(String page) throws IOException {
         return Pattern.compile("(?s)```sql\\n(.*?)```")
                 .matcher(Files.readString(Path.of("..", page)))
@@ -73,12 +92,12 @@ final class QuarantinedViewsTest {
                 .toList();
     }
 
-    private void assertTheDocumentedQueriesFail() throws IOException {
+    private void assertTheDocumentedQueriesFail(String message) throws IOException {
         for (String page : List.of("README.md", "docs/guides/audit.md")) {
             assertThat(queriesIn(page))
                     .isNotEmpty()
                     .allSatisfy(query -> assertThatThrownBy(() -> asAuditor(database, query), query)
-                            .hasMessageContaining(REFUSAL));
+                            .hasMessageContaining(message));
         }
     }
 
@@ -87,7 +106,7 @@ final class QuarantinedViewsTest {
         database.execute("delete from shelfmark.segment");
         quarantine(Quarantine.DAMAGED);
 
-        assertTheDocumentedQueriesFail();
+        assertTheDocumentedQueriesFail(REFUSAL);
     }
 
     @Test
@@ -95,7 +114,7 @@ final class QuarantinedViewsTest {
         database.execute("truncate shelfmark.segment, shelfmark.topic_partition cascade");
         quarantine(Quarantine.lostCommits(1));
 
-        assertTheDocumentedQueriesFail();
+        assertTheDocumentedQueriesFail(REFUSAL);
     }
 
     @Test
@@ -118,15 +137,53 @@ final class QuarantinedViewsTest {
                 .containsExactly("t");
     }
 
+    /** Returns a part of the error with which the views refuse to count the segments of orders. */
+    private String advised(String pattern) {
+        String error = String.valueOf(catchThrowable(() -> asAuditor(database, OF_ORDERS)));
+        Matcher advised = Pattern.compile(pattern).matcher(error);
+        assertThat(advised.find()).as(error).isTrue();
+        return advised.group(1);
+    }
+
     @Test
     void theAdvisedSettingShowsTheRemainingRows() throws SQLException {
         quarantine(Quarantine.DAMAGED);
-        Matcher advised = Pattern.compile("run \"([^\"]*)\" before")
-                .matcher(String.valueOf(catchThrowable(() -> asAuditor(database, OF_ORDERS))));
-        assertThat(advised.find()).isTrue();
 
-        assertThat(asAuditor(database, advised.group(1), OF_ORDERS + " and source_of_truth"))
+        assertThat(asAuditor(database, advised("run \"([^\"]*)\" before"), OF_ORDERS + " and source_of_truth"))
                 .containsExactly("2");
+    }
+
+    @Test
+    void theAdvisedUrlServesAToolThatSendsOneQuery() throws SQLException {
+        quarantine(Quarantine.DAMAGED);
+        assertTheAdvisedUrlShowsTheRows();
+
+        pause(CATALOGUE);
+        assertTheAdvisedUrlShowsTheRows();
+
+        announce(CATALOGUE, List.of(), 0);
+        database.execute("update shelfmark.cluster set state = 'bridged'");
+        assertTheAdvisedUrlShowsTheRows();
+    }
+
+    private void assertTheAdvisedUrlShowsTheRows() throws SQLException {
+        String url = database.url() + (database.url().contains("?") ? "&" : "?") + advised("(options=\\S*=on)");
+        try (Connection connection = DriverManager.getConnection(url, "auditor", "auditor");
+                Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery(OF_ORDERS)) {
+            assertThat(rows.next()).isTrue();
+            assertThat(rows.getInt(1)).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void aJoinNeedsTheConditionOnEachViewAsTheHintSays() throws SQLException {
+        quarantine(Quarantine.DAMAGED);
+        String join = "select s.topic from shelfmark_audit.segments s join shelfmark_audit.history h using (segment_id)"
+                + " where s.topic = 'clicks'";
+
+        assertThatThrownBy(() -> asAuditor(database, join)).hasMessageContainingAll(REFUSAL, "each view of a join");
+        assertThat(asAuditor(database, join + " and h.topic = 'clicks'")).containsExactly("clicks");
     }
 
     /** The partition is at version 1. */
@@ -183,7 +240,7 @@ final class QuarantinedViewsTest {
         database.execute("delete from shelfmark.segment");
         quarantine(Quarantine.underRepair(100));
 
-        assertTheDocumentedQueriesFail();
+        assertTheDocumentedQueriesFail(REFUSAL);
     }
 
     @Test
@@ -196,16 +253,72 @@ final class QuarantinedViewsTest {
         assertThat(asAuditor(database, OF_ORDERS + " and partition = 8")).containsExactly("1");
     }
 
+    /** The backup may be older than a topic, so a partition need not exist for its rows to be missing. */
+    @Test
+    void everyViewFailsForAnyTopicWhileTheBrokersRefuseTheCatalogue() throws IOException {
+        pause(CATALOGUE);
+
+        for (String view : VIEWS) {
+            for (String selecting : List.of("true limit 1", "source_of_truth", "topic = 'clicks'", "topic = 'newer'")) {
+                assertThatThrownBy(() ->
+                                asAuditor(database, "select * from shelfmark_audit." + view + " where " + selecting))
+                        .hasMessageContaining(PAUSE);
+            }
+        }
+        database.execute("truncate shelfmark.segment, shelfmark.topic_partition cascade");
+        assertTheDocumentedQueriesFail(PAUSE);
+    }
+
+    @Test
+    void aRefusedCatalogueStopsNeitherOtherClustersNorTheAdvisedSetting() throws SQLException {
+        database.withCluster("cluster-b", ClusterState.READY);
+        new AuditFixture(store, new PartitionKey("cluster-b", UUID.randomUUID(), 0), "others")
+                .put(AuditFixture.finished(1, 0, 99));
+        pause(CATALOGUE);
+
+        for (String view : VIEWS) {
+            assertThat(asAuditor(
+                            database, "select topic from shelfmark_audit." + view + " where cluster_id = 'cluster-b'"))
+                    .containsExactly("others");
+        }
+        assertThat(asAuditor(database, advised("run \"([^\"]*)\" before"), OF_ORDERS))
+                .containsExactly("2");
+
+        database.execute("update shelfmark.cluster set state = 'recovering' where cluster_id = 'cluster-a'");
+        for (String view : VIEWS) {
+            assertThat(asAuditor(database, "select topic from shelfmark_audit." + view + " where source_of_truth"))
+                    .containsExactly("others");
+        }
+    }
+
+    @Test
+    void aPauseEndsWithTheCataloguesId() throws SQLException {
+        pause("replaced");
+
+        assertThat(asAuditor(database, OF_ORDERS)).containsExactly("2");
+    }
+
+    /** The process may belong to a clone of the cluster. */
+    @Test
+    void theRefusalOfOneProcessDoesNotCount() throws SQLException {
+        announce(CATALOGUE, List.of(), 0);
+        ProcessRefusal notice = new ProcessRefusal("clone", Instant.now(), OLD_BACKUP);
+        store.putRegistration(
+                CLUSTER, 1, BrokerRegistration.running("process", "").withRefusal(notice));
+
+        assertThat(asAuditor(database, OF_ORDERS)).containsExactly("2");
+    }
+
     @Test
     void theLastReleaseReplacesTheViewsAndThisOneRenewsThem() throws IOException, SQLException {
-        quarantine(Quarantine.DAMAGED);
+        pause(CATALOGUE);
 
         database.execute("set role owner; set search_path = shelfmark; "
-                + Files.readString(Path.of("src/test/resources/0.11.0/R__audit_views.sql")));
+                + Files.readString(Path.of("src/test/resources/0.12.0/R__audit_views.sql")));
         database.execute("update shelfmark.schema_history set checksum = 0 where version is null and type = 'SQL'");
         assertThat(asAuditor(database, OF_ORDERS)).containsExactly("2");
 
         assertThat(database.migrate()).containsExactly(AuditViews.STEP);
-        assertThatThrownBy(() -> asAuditor(database, OF_ORDERS)).hasMessageContaining(REFUSAL);
+        assertThatThrownBy(() -> asAuditor(database, OF_ORDERS)).hasMessageContaining(PAUSE);
     }
 }

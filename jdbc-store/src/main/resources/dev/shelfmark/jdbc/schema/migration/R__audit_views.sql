@@ -69,16 +69,50 @@ begin
   raise exception 'the rows of cluster % may be out of date, because the catalogue is not its source of truth', cluster_id
     using errcode = 'object_not_in_prerequisite_state',
           detail = 'The view clusters has the state of each cluster.',
-          hint = 'To ask about the other clusters, add "where source_of_truth", or name them by cluster_id.'
-                 ' To see the old rows anyway, run "begin; set local shelfmark.show_outdated = on" before the query, and "commit" after it.';
+          hint = 'To ask about the other clusters, add "where source_of_truth", or name them by cluster_id, for each view of a join.'
+                 ' To see the old rows anyway, run "begin; set local shelfmark.show_outdated = on" before the query, and "commit" after it, as separate statements.'
+                 ' A tool that sends only the query needs a data source of its own, with options=-c%20shelfmark.show_outdated=on in its URL.';
 end
 $$;
 comment on function allow_outdated(text) is 'Fails with a message that names the cluster, unless the setting shelfmark.show_outdated is on.';
+
+-- A missing row cannot fail a query, so each view begins with a branch that calls this function for every quarantined partition.
+-- The function supplies all columns of that branch except those that name the partition. Only a query's conditions on the cluster,
+-- the topic and the partition can therefore prevent the call, whereas PostgreSQL could skip a branch whose columns are null.
+-- Without a partition, the function refuses the whole cluster.
+create or replace function refuse_quarantined(cluster_id text, topic text, partition integer) returns setof record
+  language plpgsql stable parallel safe rows 1 set search_path = pg_catalog, pg_temp
+  as $$
+begin
+  if coalesce(nullif(current_setting('shelfmark.show_outdated', true), ''), 'off')::boolean then
+    return;
+  end if;
+  if partition is null then
+    raise exception 'rows of cluster % may be missing, because its brokers refuse the catalogue, which may be an old backup', cluster_id
+      using errcode = 'object_not_in_prerequisite_state',
+            detail = '''shelfmark check'' has the brokers'' reason, and says how to recover the catalogue.',
+            hint = 'To ask about the other clusters, name them by cluster_id, for each view of a join.'
+                   ' To see the remaining rows anyway, run "begin; set local shelfmark.show_outdated = on" before the query, and "commit" after it, as separate statements.'
+                   ' A tool that sends only the query needs a data source of its own, with options=-c%20shelfmark.show_outdated=on in its URL.';
+  end if;
+  raise exception 'rows of %-% in cluster % may be missing, because of a broker''s quarantine', topic, partition, cluster_id
+    using errcode = 'object_not_in_prerequisite_state',
+          detail = '''shelfmark check'' lists the quarantined partitions, and says what ends each quarantine.',
+          hint = 'To ask about other topics, add a condition on topic, for each view of a join.'
+                 ' To see the remaining rows anyway, run "begin; set local shelfmark.show_outdated = on" before the query, and "commit" after it, as separate statements.'
+                 ' A tool that sends only the query needs a data source of its own, with options=-c%20shelfmark.show_outdated=on in its URL.';
+end
+$$;
+comment on function refuse_quarantined(text, text, integer) is 'Fails with a message that names the partition, or the cluster if the partition is null. Instead, it returns no rows if the setting shelfmark.show_outdated is on.';
 
 -- The rule must agree with CoordinationState.quarantines and Quarantine.endsAt. A repair's lock does not count by itself.
 -- However, brokers list a damaged partition as locked once its repair has begun, so we count the rows of a locked one.
 -- The partition may have lost its summary too, so the topic's name can also come from the broker.
 -- If a broker has more quarantines than it can list, any partition may be among them.
+--
+-- The last branch must agree with AdmissionRules.admit: all brokers follow a pause, whereas a refusal_kind may be that of a
+-- clone's process. An old backup lacks the newer topics altogether, so we cannot list their partitions. Instead, the function
+-- supplies the columns that name a partition, so that only a condition on the cluster prevents its call.
 create or replace view quarantined_partition as
 select b.cluster_id, q.topic collate "C" as topic, textual_id(q.topic_id) as topic_id, q.partition
 from broker_coordination b
@@ -98,27 +132,14 @@ cross join lateral (
   where p.cluster_id = b.cluster_id and b.quarantine_omitted > 0 and b.registration_state = 'running'
 ) q
 where (b.quarantine_topic_ids is not null or b.quarantine_omitted > 0)
+  and b.status_catalogue_id = (select c.id from catalogue_id c where c.cluster_id = b.cluster_id)
+union all
+select b.cluster_id, refused.topic collate "C", refused.topic_id, refused.partition
+from broker_coordination b
+cross join refuse_quarantined(b.cluster_id, null, null) as refused (topic text, topic_id text, partition integer)
+where b.pause_kind is not null
   and b.status_catalogue_id = (select c.id from catalogue_id c where c.cluster_id = b.cluster_id);
-comment on view quarantined_partition is 'The partitions that brokers have quarantined for missing or unreadable rows, for which the views for audits fail.';
-
--- A missing row cannot fail a query, so each view begins with a branch that calls this function for every quarantined partition.
--- The function supplies all columns of that branch except those that name the partition. Only a query's conditions on the cluster,
--- the topic and the partition can therefore prevent the call, whereas PostgreSQL could skip a branch whose columns are null.
-create or replace function refuse_quarantined(cluster_id text, topic text, partition integer) returns setof record
-  language plpgsql stable parallel safe rows 1 set search_path = pg_catalog, pg_temp
-  as $$
-begin
-  if coalesce(nullif(current_setting('shelfmark.show_outdated', true), ''), 'off')::boolean then
-    return;
-  end if;
-  raise exception 'rows of %-% in cluster % may be missing, because of a broker''s quarantine', topic, partition, cluster_id
-    using errcode = 'object_not_in_prerequisite_state',
-          detail = '''shelfmark check'' lists the quarantined partitions, and says what ends each quarantine.',
-          hint = 'To ask about other topics, add a condition on topic.'
-                 ' To see the remaining rows anyway, run "begin; set local shelfmark.show_outdated = on" before the query, and "commit" after it.';
-end
-$$;
-comment on function refuse_quarantined(text, text, integer) is 'Fails with a message that names the partition, or returns no rows if the setting shelfmark.show_outdated is on.';
+comment on view quarantined_partition is 'The partitions that brokers have quarantined for missing or unreadable rows, for which the views for audits fail. It fails itself for a cluster whose brokers refuse the whole catalogue.';
 
 do $$
 declare

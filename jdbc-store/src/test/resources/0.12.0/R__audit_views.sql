@@ -1,5 +1,5 @@
 -- Views for auditing with SQL. They live in a separate schema, <this schema>_audit, so that access to them can be
--- granted separately. Their helper functions stay in the catalogue's schema. The views are not materialized, so a query
+-- granted separately. Their helpers stay in the catalogue's schema. The views are not materialized, so a query
 -- sees one consistent snapshot of the current data. A query that filters by cluster and topic reads only that topic's
 -- rows.
 --
@@ -75,6 +75,51 @@ end
 $$;
 comment on function allow_outdated(text) is 'Fails with a message that names the cluster, unless the setting shelfmark.show_outdated is on.';
 
+-- The rule must agree with CoordinationState.quarantines and Quarantine.endsAt. A repair's lock does not count by itself.
+-- However, brokers list a damaged partition as locked once its repair has begun, so we count the rows of a locked one.
+-- The partition may have lost its summary too, so the topic's name can also come from the broker.
+-- If a broker has more quarantines than it can list, any partition may be among them.
+create or replace view quarantined_partition as
+select b.cluster_id, q.topic collate "C" as topic, textual_id(q.topic_id) as topic_id, q.partition
+from broker_coordination b
+cross join lateral (
+  select coalesce(p.topic_name, listed.topic_name) as topic, listed.topic_id, listed.partition
+  from unnest(b.quarantine_topic_ids, b.quarantine_partitions, b.quarantine_topic_names, b.quarantine_causes, b.quarantine_required_versions)
+    as listed (topic_id, partition, topic_name, cause, required_version)
+  left join topic_partition p on (p.cluster_id, p.topic_id, p.partition) = (b.cluster_id, listed.topic_id, listed.partition)
+  where (listed.cause = 'lost_commits' and coalesce(p.version, 0) < listed.required_version)
+     or (listed.cause = 'damaged' and b.registration_state = 'running')
+     or (listed.cause = 'under_repair' and coalesce(p.version, 0) < listed.required_version
+         and coalesce(p.live_segments, 0) <> (select count(*) from segment locked
+                                              where locked.partition_id = p.partition_id and locked.deleted_at is null))
+  union all
+  select p.topic_name, p.topic_id, p.partition
+  from topic_partition p
+  where p.cluster_id = b.cluster_id and b.quarantine_omitted > 0 and b.registration_state = 'running'
+) q
+where (b.quarantine_topic_ids is not null or b.quarantine_omitted > 0)
+  and b.status_catalogue_id = (select c.id from catalogue_id c where c.cluster_id = b.cluster_id);
+comment on view quarantined_partition is 'The partitions that brokers have quarantined for missing or unreadable rows, for which the views for audits fail.';
+
+-- A missing row cannot fail a query, so each view begins with a branch that calls this function for every quarantined partition.
+-- The function supplies all columns of that branch except those that name the partition. Only a query's conditions on the cluster,
+-- the topic and the partition can therefore prevent the call, whereas PostgreSQL could skip a branch whose columns are null.
+create or replace function refuse_quarantined(cluster_id text, topic text, partition integer) returns setof record
+  language plpgsql stable parallel safe rows 1 set search_path = pg_catalog, pg_temp
+  as $$
+begin
+  if coalesce(nullif(current_setting('shelfmark.show_outdated', true), ''), 'off')::boolean then
+    return;
+  end if;
+  raise exception 'rows of %-% in cluster % may be missing, because of a broker''s quarantine', topic, partition, cluster_id
+    using errcode = 'object_not_in_prerequisite_state',
+          detail = '''shelfmark check'' lists the quarantined partitions, and says how to repair them.',
+          hint = 'To ask about other topics, add a condition on topic.'
+                 ' To see the remaining rows anyway, run "begin; set local shelfmark.show_outdated = on" before the query, and "commit" after it.';
+end
+$$;
+comment on function refuse_quarantined(text, text, integer) is 'Fails with a message that names the partition, or returns no rows if the setting shelfmark.show_outdated is on.';
+
 do $$
 declare
   audit_schema text := current_schema() || '_audit';
@@ -113,9 +158,17 @@ comment on view clusters is 'One row per Kafka cluster. Unless source_of_truth i
 -- DeletionMark.
 --
 -- Each branch of the unions can read one partial index. The large branches have a constant state, so that PostgreSQL
--- skips those that a condition on the state excludes. Nearly all segments are in the first one. It is an ordinary join,
+-- skips those that a condition on the state excludes. Nearly all segments are in the first of those. It is an ordinary join,
 -- so that a topic that fills much of the table is read in one pass, instead of one pass for each of its partitions.
 create or replace view segments as
+select q.cluster_id, q.topic, q.topic_id, q.partition, refused.*,
+       q.cluster_id = any (array(select cluster_id from clusters where source_of_truth)) as source_of_truth
+from quarantined_partition q
+cross join refuse_quarantined(q.cluster_id, q.topic, q.partition)
+  as refused (segment_id text, start_offset bigint, end_offset bigint, state text, size_in_bytes integer, max_timestamp timestamptz,
+              leader_epochs integer[], epoch_start_offsets bigint[], txn_index_empty boolean, custom_metadata_bytes integer,
+              broker_id integer, changed_at timestamptz, version bigint, finished_version bigint, deleted_at timestamptz)
+union all
 select s.cluster_id,
        s.topic_name as topic,
        s.topic_id_text as topic_id,
@@ -169,6 +222,13 @@ from (
 comment on view segments is 'One row per segment, including deleted segments until they are purged. changed_at comes from the broker''s clock, and deleted_at from the database''s.';
 
 create or replace view partitions as
+select q.cluster_id, q.topic, q.topic_id, q.partition, refused.*,
+       q.cluster_id = any (array(select cluster_id from clusters where source_of_truth)) as source_of_truth
+from quarantined_partition q
+cross join refuse_quarantined(q.cluster_id, q.topic, q.partition)
+  as refused (version bigint, segments bigint, bytes bigint, start_offset bigint, end_offset bigint, copy_started bigint,
+              copy_finished bigint, delete_started bigint, oldest timestamptz, newest timestamptz, changed_at timestamptz, deletion text)
+union all
 select p.cluster_id,
        p.topic_name as topic,
        textual_id(p.topic_id) as topic_id,
@@ -213,6 +273,13 @@ comment on view topics is 'One row per topic id, with totals for its finished se
 
 -- A stored highest offset of -2 means that the offset was withdrawn. See PartitionSummary.WITHDRAWN.
 create or replace view epoch_coverage as
+select q.cluster_id, q.topic, q.topic_id, q.partition, refused.*,
+       q.cluster_id = any (array(select cluster_id from clusters where source_of_truth)) as source_of_truth
+from quarantined_partition q
+cross join refuse_quarantined(q.cluster_id, q.topic, q.partition)
+  as refused (leader_epoch integer, start_offset bigint, end_offset bigint, segment_id text, state text, finished_version bigint,
+              highest_offset bigint)
+union all
 select p.cluster_id,
        p.topic_name as topic,
        p.topic_id_text as topic_id,
@@ -236,9 +303,16 @@ left join epoch_highest_offset h on h.partition_id = p.partition_id and h.leader
 where s.deleted_at is null;
 comment on view epoch_coverage is 'One row per live segment and leader epoch, with the offsets that the segment holds in that epoch. highest_offset is the highest offset tiered in the epoch. It survives retention, but is null if no upload has finished, or if the offset was withdrawn because the topic was deleted or its tiering was turned off.';
 
--- Each half of the union has its own join with topic_partition. PostgreSQL would not push a single join down into the
+-- Each half of the inner union has its own join with topic_partition. PostgreSQL would not push a single join down into the
 -- union, so a query for one partition would read state_change_group for all partitions.
 create or replace view history as
+select q.cluster_id, q.topic, q.topic_id, q.partition, refused.*,
+       q.cluster_id = any (array(select cluster_id from clusters where source_of_truth)) as source_of_truth
+from quarantined_partition q
+cross join refuse_quarantined(q.cluster_id, q.topic, q.partition)
+  as refused (version bigint, recorded_at timestamptz, changed_at timestamptz, broker_id integer, segment_id text, start_offset bigint,
+              end_offset bigint, from_state text, to_state text, reason text, size_in_bytes integer)
+union all
 select c.cluster_id,
        c.topic_name as topic,
        c.topic_id_text as topic_id,
