@@ -146,7 +146,7 @@ groups:
       - alert: ShelfmarkCheckFoundRisk
         # During a rolling restart, a partition may lack a leader and so cannot be examined. The delay lets that pass.
         expr: >-
-          shelfmark_findings{severity="warning",kind=~"SAFEGUARD_OFF|STALE_OFFSETS|NOT_EXAMINED"} > 0
+          shelfmark_findings{severity="warning",kind=~"SAFEGUARD_OFF|STALE_OFFSETS|UNFINISHED_CURE|NOT_EXAMINED"} > 0
           or max without (topic) (shelfmark_findings{kind="PURGE_BACKLOG"}) > 0
         for: 15m
         labels: {severity: warning}
@@ -155,6 +155,7 @@ groups:
             {{ with $labels.topic }}Topic {{ . }} in cluster{{ else }}Cluster{{ end }} {{ $labels.cluster }}:
             {{ if eq $labels.kind "SAFEGUARD_OFF" }}a safeguard is off
             {{- else if eq $labels.kind "STALE_OFFSETS" }}turning tiering on again would lose records
+            {{- else if eq $labels.kind "UNFINISHED_CURE" }}a partition may be one replica short, because a cure has stopped or is still running
             {{- else if eq $labels.kind "PURGE_BACKLOG" }}rows of deleted segments are not purged
             {{- else }}the monitor cannot see everything{{ end }} ({{ $labels.kind }})
           description: "The monitor's log has an example. 'shelfmark check --only {{ $labels.kind }}' with the same brokers and bucket names the cause and the next step."

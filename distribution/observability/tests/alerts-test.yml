@@ -452,6 +452,23 @@ tests:
               summary: "Cluster c: a safeguard is off (SAFEGUARD_OFF)"
               description: "The monitor's log has an example. 'shelfmark check --only SAFEGUARD_OFF' with the same brokers and bucket names the cause and the next step."
               runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/findings.md#safeguard_off"
+  - name: a cure that has stopped, and one that finishes within the delay
+    interval: 1m
+    input_series:
+      - series: shelfmark_findings{cluster="c",topic="orders",kind="UNFINISHED_CURE",severity="warning"}
+        values: 1x20
+      - series: shelfmark_findings{cluster="c",topic="payments",kind="UNFINISHED_CURE",severity="warning"}
+        values: 1x9 stale
+    alert_rule_test:
+      - {eval_time: 14m, alertname: ShelfmarkCheckFoundRisk, exp_alerts: []}
+      - eval_time: 15m
+        alertname: ShelfmarkCheckFoundRisk
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, topic: orders, kind: UNFINISHED_CURE}
+            exp_annotations:
+              summary: "Topic orders in cluster c: a partition may be one replica short, because a cure has stopped or is still running (UNFINISHED_CURE)"
+              description: "The monitor's log has an example. 'shelfmark check --only UNFINISHED_CURE' with the same brokers and bucket names the cause and the next step."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/findings.md#unfinished_cure"
   - name: leaked objects and overdue purges, but not an unfinished upload
     interval: 1m
     input_series:
