@@ -59,6 +59,7 @@ final class Readiness {
             if (found.isEmpty()) {
                 messages.line("checked: the plugin's settings, and the types of Kafka's settings, as the user "
                         + context.user());
+                SettingsCheck.shortReadQueue(file).ifPresent(found::add);
             }
             settings.config().ifPresent(config -> {
                 classPath(config).ifPresent(found::add);

@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.checkbroker;
 
 import static dev.shelfmark.tool.migrate.shared.BrokerInstructions.CLASS_PATH;
+import static dev.shelfmark.tool.migrate.shared.BrokerInstructions.READ_QUEUE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.shelfmark.store.SegmentRecord;
@@ -78,6 +79,25 @@ final class CheckBrokerTest {
         assertThat(shell.connections).isEmpty();
         assertThat(shell.provider.database.heartbeats(Shell.CLUSTER)).isEmpty();
         assertThat(machine.logs.toFile().list()).containsExactly("meta.properties");
+    }
+
+    @Test
+    void aShortQueueOfRemoteReadsIsAWarning() throws IOException {
+        tier("orders");
+        machine.settings.remove(READ_QUEUE);
+        assertThat(check().exits(0).terminal())
+                .containsIgnoringWhitespaces(READ_QUEUE + " is not set", "Set it to at least 2000", ", 1 warning.");
+
+        machine.settings.put(READ_QUEUE, "1999");
+        assertThat(check().exits(0).terminal()).containsIgnoringWhitespaces(READ_QUEUE + " is 1999", ", 1 warning.");
+
+        for (String enough : List.of("2000", "50000")) {
+            machine.settings.put(READ_QUEUE, enough);
+            assertThat(check().exits(0).err()).contains(", 0 warnings.");
+        }
+
+        machine.settings.put(READ_QUEUE, "many");
+        assertNotReady("Kafka would refuse " + READ_QUEUE);
     }
 
     @Test

@@ -1,6 +1,8 @@
 package dev.shelfmark.tool.migrate.brokerfile;
 
 import static dev.shelfmark.tool.migrate.shared.BrokerInstructions.CLASS_NAME;
+import static dev.shelfmark.tool.migrate.shared.BrokerInstructions.READ_QUEUE;
+import static dev.shelfmark.tool.migrate.shared.BrokerInstructions.READ_QUEUE_LENGTH;
 import static dev.shelfmark.tool.migrate.shared.BrokerInstructions.TIERING;
 
 import dev.shelfmark.config.RlmmConfig;
@@ -56,6 +58,20 @@ public final class SettingsCheck {
                         "Kafka does not skip the file's byte order mark, and so ignores the setting after it",
                         "Save the file as ASCII, or as UTF-8 without that mark"))
                 : Optional.empty();
+    }
+
+    /** Returns a warning if the queue of remote reads is shorter than we advise. The file must have passed {@link TypeCheck}. */
+    public static Optional<Obstacle> shortReadQueue(BrokerFile file) {
+        String length = file.get(READ_QUEUE);
+        if (!length.isEmpty() && Integer.parseInt(length) >= READ_QUEUE_LENGTH) {
+            return Optional.empty();
+        }
+        return Optional.of(file.wrong(
+                        READ_QUEUE + " is " + (length.isEmpty() ? "not set" : length)
+                                + ", so consumers that wait for the database can overflow Kafka's queue of remote"
+                                + " reads, at which some clients stop",
+                        "Set it to at least " + READ_QUEUE_LENGTH)
+                .asWarning());
     }
 
     private void checkKafkasSettings() {

@@ -30,7 +30,8 @@ public final class BrokerInstructions {
      */
     public static final String READ_QUEUE = "remote.log.reader.max.pending.tasks";
 
-    private static final int READ_QUEUE_LENGTH = 2_000;
+    /** The shortest {@link #READ_QUEUE} that we advise. */
+    public static final int READ_QUEUE_LENGTH = 2_000;
 
     /** Stands for a broker's file whose path is unknown. */
     public static final String USUAL_FILE = "/etc/kafka/server.properties";

@@ -38,6 +38,7 @@ public final class BrokerMachine {
         settings.put(
                 BrokerInstructions.CLASS_PATH, plugin(shell.provider.getClass().getName()));
         settings.put(BrokerInstructions.TIERING, "true");
+        settings.put(BrokerInstructions.READ_QUEUE, "2000");
         settings.put("node.id", "1");
         settings.put("log.dirs", logs.toString());
         settings.put(LISTENER, "INTERNAL");

@@ -75,7 +75,9 @@ public @Order(1) // It takes longest, and would otherwise run on its own at the 
                     cluster -> {
                         ShelfmarkCommand shelfmark = command(cluster, catalogue.ownerSettings());
                         shelfmark.run("migrate", "--import-only").exits(0);
-                        return new Imported(shelfmark, catalogue.brokerProperties());
+                        Map<String, String> lines = new HashMap<>(catalogue.brokerProperties());
+                        lines.put("remote.log.reader.max.pending.tasks", "2000");
+                        return new Imported(shelfmark, lines);
                     });
         }
     }
