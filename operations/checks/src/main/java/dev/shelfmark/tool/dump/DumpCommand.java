@@ -32,7 +32,8 @@ import picocli.CommandLine.Option;
                     + " Records that have not been tiered yet are not included.",
             "If no store is configured, the command finds the segments in __remote_log_metadata. It"
                     + " then needs the brokers, but no database.",
-            "The exit code is 0 only if the output is exactly what a consumer would get of these records. The brokers"
+            "The exit code is 1 if the command notices that its output differs from what a consumer would get, but"
+                    + " a few differences go unnoticed (docs/reference/limits.md#audits). The brokers"
                     + " know which records were deleted, so the command needs --bootstrap-server, or else --bootstrap-server none.",
             "This command is read-only. It needs the storage plugin's credentials and keys and, with"
                     + " a store, the auditor's privileges. Note that Kafka's ACLs do not apply to these reads."
