@@ -90,6 +90,51 @@ final class LeftOutRecordsBrokerTest {
         }
     }
 
+    @Test
+    void eachTransactionThatAGapOrTheEndCutsIsNamedWithItsOwnOffsets() throws IOException {
+        try (JdbcCatalogue catalogue = JdbcCatalogue.start();
+                TestCluster cluster = TestCluster.builder()
+                        .catalogue(catalogue.brokerProperties())
+                        .startAsNew(catalogue)) {
+            TieredTopic topic = cluster.create(TopicSpec.named("orders", 1));
+            cluster.create(new TopicSpec("copy", List.of(List.of(1)), Map.of("retention.ms", "-1")));
+            try (Ledger ledger = new Ledger(topic, 0)) {
+                // The markers are at offsets 300 and 306, and the last one stays in the active segment.
+                ledger.commit(300).commit(5).commit(200);
+            }
+            long lastTiered = topic.awaitTiered(0).latestTiered();
+            Path folder = cluster.remoteTier().resolve(topic.name() + "-" + topic.id() + "/0");
+            Path versions = directory.resolve("versions");
+            FileTrees.copy(folder, versions);
+            topic.delete();
+            TwoBrokers.eventually(
+                    "the objects to be deleted",
+                    () -> assertThat(FileTrees.names(folder)).isEmpty());
+            List<Long> starts = FileTrees.names(versions).stream()
+                    .map(LeftOutRecordsBrokerTest::startOffsetOf)
+                    .distinct()
+                    .sorted()
+                    .toList();
+            for (String name : FileTrees.names(versions)) {
+                if (startOffsetOf(name) != starts.get(1)) {
+                    Files.copy(
+                            versions.resolve(name),
+                            Files.createDirectories(folder).resolve(name));
+                }
+            }
+
+            assertThat(restore(cluster, "--skip-missing").exits(0).output())
+                    .contains(
+                            "within offsets 0 to " + (starts.get(1) - 1) + " of partition 0 does not end",
+                            "within offsets " + starts.get(2) + " to 299 of partition 0 is copied, but",
+                            "within offsets 307 to " + lastTiered + " of partition 0 does not end");
+        }
+    }
+
+    private static long startOffsetOf(String object) {
+        return Long.parseLong(object.substring(0, object.indexOf('-')));
+    }
+
     /** repair.md's way to records that have no row. */
     @Test
     void aScratchCatalogueReadsAllRecordsOfABucket() throws IOException {

@@ -299,6 +299,7 @@ public final class RestoreTopicCommand extends InspectCommand {
             TargetTopic.Copied copied = target.copy(log, Objects.requireNonNull(positions.get(log.number())));
             progress().line(to + "-" + log.number() + " has " + Formats.count(copied.records(), "record"));
             copied.openTransactions().forEach((producer, offsets) -> warnOfOpenTransaction(log, producer, offsets));
+            copied.afterGaps().forEach((producer, offsets) -> warnOfTransactionAfterGap(log, producer, offsets));
         }
         progress()
                 .note(
@@ -320,6 +321,13 @@ public final class RestoreTopicCommand extends InspectCommand {
         if (log.isServed() && !skipMissing) {
             exitWith(ExitCode.REFUSED.code());
         }
+    }
+
+    private void warnOfTransactionAfterGap(DeletedLog log, long producer, OffsetRange offsets) {
+        progress()
+                .warning("a transaction of producer " + producer + " within offsets " + offsets + " of partition "
+                        + log.number() + " is copied, but it may have begun in the missing offsets before them, so"
+                        + " the copy may lack its first records");
     }
 
     private void showProgress(RemoteStorage storage) {

@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.restore.topic;
 
 import com.google.common.collect.Maps;
+import com.google.common.collect.Multimap;
 import dev.shelfmark.retry.Deadline;
 import dev.shelfmark.tool.storage.reader.OffsetRange;
 import dev.shelfmark.tool.storage.reader.RemoteStorage;
@@ -150,8 +151,9 @@ final class TargetTopic {
      *
      * @param records how many records the target has now
      * @param openTransactions the transactions that were left out; see {@link TieredLogReader#openTransactions}
+     * @param afterGaps the copied transactions whose first records may be missing
      */
-    record Copied(long records, Map<Long, OffsetRange> openTransactions) {}
+    record Copied(long records, Multimap<Long, OffsetRange> openTransactions, Multimap<Long, OffsetRange> afterGaps) {}
 
     /** Appends the records of a log that the target lacks, and waits until all in-sync replicas have them. */
     Copied copy(DeletedLog log, Position from) {
@@ -164,7 +166,7 @@ final class TargetTopic {
                 }
                 return writer.finish();
             });
-            return new Copied(records, source.openTransactions());
+            return new Copied(records, source.openTransactions(), source.transactionsAfterGaps());
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.storage.reader;
 
+import com.google.common.collect.Multimap;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.admin.ListedPartition;
 import dev.shelfmark.tool.support.failure.CommandException;
@@ -8,9 +9,7 @@ import dev.shelfmark.tool.support.kafka.DatedOffset;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.KafkaException;
@@ -36,8 +35,7 @@ public final class TieredLogReader implements AutoCloseable {
 
     private final List<OffsetRange> gaps = new ArrayList<>();
 
-    /** For each producer id, the range of records that were skipped because their transaction is still open. */
-    private final Map<Long, OffsetRange> open = new LinkedHashMap<>();
+    private final PartialTransactions partial = new PartialTransactions();
 
     /** The producers whose current transaction we have treated as committed. */
     private final Set<Long> committing = new HashSet<>();
@@ -156,9 +154,14 @@ public final class TieredLogReader implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns the offset ranges of the open transactions that were treated as aborted so far, by producer id. */
-    public Map<Long, OffsetRange> openTransactions() {
-        return open;
+    /** Returns the offsets of each open transaction that was treated as aborted so far, by producer id. */
+    public Multimap<Long, OffsetRange> openTransactions() {
+        return partial.withoutEnd();
+    }
+
+    /** Returns the offsets of each committed transaction so far that may have begun in a gap, by producer id. */
+    public Multimap<Long, OffsetRange> transactionsAfterGaps() {
+        return partial.withoutStart();
     }
 
     /** Moves to the next batch or slice. */
@@ -188,7 +191,10 @@ public final class TieredLogReader implements AutoCloseable {
         if (slice > 0 && !tooOld) {
             long gapStart = slices.get(slice - 1).offsets().end();
             long gapEnd = offsets().start();
-            new OffsetRange(gapStart, gapEnd).intersection(selection.offsets()).ifPresent(gaps::add);
+            new OffsetRange(gapStart, gapEnd).intersection(selection.offsets()).ifPresent(gap -> {
+                gaps.add(gap);
+                partial.passGap();
+            });
         }
         nextOffset = Math.max(nextOffset, offsets().start());
         ended = offsets().start() >= selection.offsets().end();
@@ -240,17 +246,9 @@ public final class TieredLogReader implements AutoCloseable {
         TransactionOutcomes.Outcome outcome = transactions.of(batch, slice);
         if (outcome == TransactionOutcomes.Outcome.COMMITTED) {
             committing.add(batch.producerId());
-        } else if (outcome == TransactionOutcomes.Outcome.UNKNOWN) {
-            passOpenTransaction(batch);
         }
+        partial.pass(batch, outcome);
         return outcome == TransactionOutcomes.Outcome.COMMITTED;
-    }
-
-    private void passOpenTransaction(RecordBatch batch) {
-        open.merge(
-                batch.producerId(),
-                new OffsetRange(batch.baseOffset(), batch.nextOffset()),
-                (first, next) -> new OffsetRange(first.start(), next.end()));
     }
 
     /**
@@ -259,6 +257,7 @@ public final class TieredLogReader implements AutoCloseable {
      */
     private void passMarker(RecordBatch marker) throws SegmentFault {
         transactions.pass(marker);
+        partial.passMarker(marker);
         if (committing.remove(marker.producerId()) && Markers.isAbort(marker)) {
             throw new SegmentFault(
                     SegmentFault.Kind.DAMAGED_INDEX,
