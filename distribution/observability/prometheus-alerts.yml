@@ -120,7 +120,7 @@ groups:
             {{- else if eq $labels.kind "EXPIRED_TOO_EARLY" }}Kafka is giving up records, so set retention.bytes=-1 now, and watch the disks
             {{- else if eq $labels.kind "GAP" }}some tiered offsets are in no segment
             {{- else if eq $labels.kind "ONLY_LOCAL" }}records that count as tiered are only on the brokers' disks
-            {{- else if eq $labels.kind "EARLIER_LOG" }}a log has started again, so suspend retention now to keep the earlier one
+            {{- else if eq $labels.kind "EARLIER_LOG" }}lost disks or an unclean election have left tiered records outside the log, so suspend retention now if you need them
             {{- else if eq $labels.kind "OUTSIDE_LOG" }}the brokers' disks have lost records that were tiered
             {{- else }}some tiered records cannot be read{{ end }} ({{ $labels.kind }})
           description: "The monitor's log has an example. 'shelfmark check --only {{ $labels.kind }}' with the same brokers and bucket names the offsets and the next step. Do not wait: retention may delete the last copy."

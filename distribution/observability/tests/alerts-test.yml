@@ -414,6 +414,20 @@ tests:
               summary: "Cluster c: a broker tiers nothing (BROKER_NOT_TIERING)"
               description: "The monitor's log has an example. 'shelfmark check --only BROKER_NOT_TIERING' with the same brokers and bucket names the broker or partition, and the next step."
               runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/findings.md#broker_not_tiering"
+  - name: an earlier log, which has two possible causes
+    interval: 1m
+    input_series:
+      - series: shelfmark_findings{cluster="c",topic="orders",kind="EARLIER_LOG",severity="loss"}
+        values: 9x5
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: ShelfmarkCheckFoundLoss
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: c, topic: orders, kind: EARLIER_LOG}
+            exp_annotations:
+              summary: "Topic orders in cluster c: lost disks or an unclean election have left tiered records outside the log, so suspend retention now if you need them (EARLIER_LOG)"
+              description: "The monitor's log has an example. 'shelfmark check --only EARLIER_LOG' with the same brokers and bucket names the offsets and the next step. Do not wait: retention may delete the last copy."
+              runbook_url: "https://github.com/shelfmark/shelfmark/blob/main/docs/reference/findings.md#earlier_log"
   - name: a late follower that is elected, and a slow join that one round has seen
     interval: 1m
     input_series:

@@ -1,6 +1,9 @@
 package dev.shelfmark.tool.rollback;
 
+import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.tool.migrate.run.Migration;
 import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.tool.migrate.shared.Obstacles;
 import dev.shelfmark.tool.support.kafka.Brokers;
@@ -18,11 +21,14 @@ import org.apache.kafka.common.TopicPartition;
 /** Finds the partitions that have an {@link EarlierLog}, which only the plugin keeps from Kafka's retention. */
 final class EarlierLogs {
 
+    private final Migration run;
     private final Map<TopicPartition, LeaderLog> logs;
     private final List<String> found = new ArrayList<>();
 
     /** Leaves out the partitions without a leader, for which other checks stop the command. */
-    EarlierLogs(Brokers kafka, List<TopicIdPartition> tiered) {
+    EarlierLogs(Migration run, List<TopicIdPartition> tiered) {
+        this.run = run;
+        Brokers kafka = run.kafka();
         Set<TopicIdPartition> leaderless = kafka.leaderlessTieredPartitions();
         this.logs = LeaderLog.require(
                 kafka,
@@ -33,9 +39,20 @@ final class EarlierLogs {
     }
 
     void add(TopicIdPartition partition, List<SegmentRecord> segments) {
-        Optional.ofNullable(logs.get(partition.topicPartition()))
-                .flatMap(log -> EarlierLog.among(segments, log))
-                .ifPresent(earlier -> found.add(partition.topicPartition() + " (" + earlier.describeSize() + ")"));
+        LeaderLog log = logs.get(partition.topicPartition());
+        if (log == null || segments.stream().noneMatch(EarlierLog.mayHave(log))) {
+            return;
+        }
+        // A copy of the metadata topic drops deleted segments, so even after the switch, these come from the catalogue.
+        List<SegmentRecord> rows = new ArrayList<>(segments);
+        run.store()
+                .listing()
+                .segments(KafkaMapping.key(run.clusterId(), partition), CatalogueListing.Kept.DELETED)
+                .beforeEachPage(run.cancellation()::check)
+                .forEach(rows::add);
+        EarlierLog.among(rows, log)
+                .map(earlier -> EarlierLog.describeSize(earlier.segments()))
+                .ifPresent(size -> found.add(partition.topicPartition() + " (" + size + ")"));
     }
 
     Optional<Obstacle> obstacle() {
@@ -45,7 +62,8 @@ final class EarlierLogs {
         return Optional.of(Obstacle.error(
                 Obstacle.Kind.EARLIER_LOG,
                 "without the plugin, Kafka would at once delete the earlier log of " + Obstacles.some(found)
-                        + ", which holds the records from before the partition started again",
-                "Bring those records back first, and then give the earlier log up (" + EarlierLog.GUIDE + ")"));
+                        + ", which holds records from before a loss of disks or an unclean election",
+                "Bring those records back first if you need them (" + EarlierLog.GUIDE
+                        + "), and then give them up with 'shelfmark repair --retire TOPIC --include EARLIER_LOG'"));
     }
 }

@@ -73,7 +73,7 @@ final class LossCheck {
                 tiered.stream()
                         .filter(each -> EarlyExpiry.isLimited(topics.get(each.topicId())))
                         .toList());
-        EarlierLogs earlierLogs = new EarlierLogs(run.kafka(), tiered);
+        EarlierLogs earlierLogs = new EarlierLogs(run, tiered);
         OverlapSearch search = new OverlapSearch();
         counted.readEach(tiered, (partition, segments) -> {
             earlierLogs.add(partition, segments);

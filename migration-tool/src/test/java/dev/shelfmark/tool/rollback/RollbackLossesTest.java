@@ -599,6 +599,22 @@ class RollbackLossesTest extends MigratedOrders {
     }
 
     @Test
+    void theSegmentsThatAnOldUncleanElectionHasAbandonedDoNotStopIt() {
+        tier(20, 29);
+        SegmentRecord continuation = tier(10, 19, Map.of(0, 10L, 3, 15L));
+        rows.put(continuation.toBuilder()
+                .state(SegmentState.DELETE_SEGMENT_FINISHED)
+                .finishedVersion(1)
+                .build());
+        tier(20, 39, Map.of(3, 20L));
+        shell.logStart("orders", 0, 20, 3);
+
+        rollback().exits(0);
+
+        assertThat(lastLine(rollback().exits(0))).contains("remove the plugin");
+    }
+
+    @Test
     void theRemovalOfThePluginIsNotAdvisedWhileItKeepsAnEarlierLog() {
         tier(0, 9);
         rollback().exits(0);

@@ -99,6 +99,18 @@ final class DumpTest {
     }
 
     @Test
+    void eachUndecidedTransactionOfAProducerIsNamedByItself() throws IOException {
+        orders.transactional(7).transactional(7).upload();
+        orders.commit(7).upload(row -> row.state(SegmentState.DELETE_SEGMENT_FINISHED));
+        orders.transactional(7).commit(7).transactional(7).upload();
+
+        Shell.Result result = dump("").exits(1);
+
+        assertThat(offsets(result)).containsExactly(3);
+        assertThat(result.err()).contains("producer 7 within offsets 0 to 1 of", "producer 7 within offsets 5 to 5 of");
+    }
+
+    @Test
     void withoutBrokersTheOperatorHasToSaySo() throws IOException {
         orders.write(1).upload();
 
@@ -162,6 +174,18 @@ final class DumpTest {
             assertThat(offsets(busy)).containsExactly(0, 1);
             assertThat(busy.notes()).last().asString().contains(note);
         }
+    }
+
+    @Test
+    void anOldUncleanElectionLeavesNoEarlierLog() throws IOException {
+        orders.write(3).upload();
+        orders.elect(2, 0)
+                .write(1)
+                .upload(row -> row.state(SegmentState.DELETE_SEGMENT_FINISHED).finishedVersion(1));
+        leaderReports(4, 4);
+        orders.shell.logStart("orders", 0, 4, 1);
+
+        assertThat(dump(BROKERS).exits(0).notes()).allMatch(note -> note.contains("not tiered"));
     }
 
     @Test

@@ -131,12 +131,12 @@ final class TopicDump {
                         new ReconstructedLog(rows, log),
                         reader -> ends.of(name, log.start(), reader),
                         gaps -> gaps.offsetsIn(log));
-                int firstEpoch = log.firstEpoch().orElse(-1);
+                SuccessiveLogs all = rows.stream().anyMatch(EarlierLog.mayHave(log))
+                        ? SuccessiveLogs.of(TopicRows.withDeleted(listing, partition.key(), rows))
+                        : TopicRows.logs(listing, partition.key(), rows);
                 noteEarlier(
                         partition,
-                        TopicRows.logs(listing, partition.key(), rows)
-                                .servedFrom(log.start(), firstEpoch)
-                                .notServed(SegmentRecord::finished));
+                        all.servedFrom(log.start(), log.firstEpoch().orElse(-1)).notServed(SegmentRecord::finished));
             });
         });
     }

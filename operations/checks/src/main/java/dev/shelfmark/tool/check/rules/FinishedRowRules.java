@@ -8,11 +8,13 @@ import dev.shelfmark.tool.check.finding.FindingCause;
 import dev.shelfmark.tool.check.snapshot.PartitionSnapshot;
 import dev.shelfmark.tool.check.snapshot.SegmentCoverage;
 import dev.shelfmark.tool.check.snapshot.SegmentObjects;
-import dev.shelfmark.tool.support.log.EarlierLog;
 import dev.shelfmark.tool.support.log.LeaderLog.Membership;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
  * Decides which finished rows consumers can read. It reports the rows that are not part of the brokers' log, and the expired
@@ -25,8 +27,7 @@ final class FinishedRowRules {
     static RuleStep evaluate(PartitionSnapshot snapshot) {
         List<Finding> findings = new ArrayList<>();
         List<SegmentRecord> readable = new ArrayList<>();
-        // Each of its segments has a finding, so that a repair can retire it, but all describe the whole earlier log.
-        String earlierLog = snapshot.earlierLog().map(EarlierLog::describe).orElse("");
+        Map<UUID, String> earlierLog = detailsOfEarlierLog(snapshot);
         for (SegmentRecord row : snapshot.rows().in(COPY_SEGMENT_FINISHED)) {
             boolean isAbandoned = snapshot.membershipOf(row) == Membership.ABANDONED;
             boolean isTrusted = !isAbandoned && ObjectRules.isTooRecentToJudge(snapshot, row);
@@ -45,7 +46,18 @@ final class FinishedRowRules {
         return new RuleStep(findings, new SegmentCoverage(readable, intact));
     }
 
-    private static Optional<Finding> whyUnreadable(PartitionSnapshot snapshot, SegmentRecord row, String earlierLog) {
+    /** Each of its segments has a finding, so that a repair can retire it, but all describe the whole earlier log. */
+    private static Map<UUID, String> detailsOfEarlierLog(PartitionSnapshot snapshot) {
+        Map<UUID, String> bySegment = new HashMap<>();
+        snapshot.earlierLog().ifPresent(earlier -> {
+            String detail = earlier.describe();
+            earlier.segments().forEach(row -> bySegment.put(row.segmentId(), detail));
+        });
+        return bySegment;
+    }
+
+    private static Optional<Finding> whyUnreadable(
+            PartitionSnapshot snapshot, SegmentRecord row, Map<UUID, String> earlierLog) {
         if (snapshot.isPaused() && snapshot.isBelowLogStart(row)) {
             return Optional.of(expired(snapshot, row));
         }
@@ -53,11 +65,12 @@ final class FinishedRowRules {
         if (whyOutside.isEmpty() || isWrong(snapshot, row)) {
             return Optional.empty();
         }
-        if (snapshot.isOfEarlierLog(row)) {
+        String detail = earlierLog.get(row.segmentId());
+        if (detail != null) {
             return Optional.of(
-                    snapshot.finding(FindingCause.EARLIER_LOG, row, earlierLog).withAction(snapshot.retirementOf(row)));
+                    snapshot.finding(FindingCause.EARLIER_LOG, row, detail).withAction(snapshot.retirementOf(row)));
         }
-        FindingCause cause = snapshot.isSuperseded(row) ? FindingCause.ABANDONED_ROW : FindingCause.ROW_OUTSIDE_LOG;
+        FindingCause cause = snapshot.isOvertaken(row) ? FindingCause.ABANDONED_ROW : FindingCause.ROW_OUTSIDE_LOG;
         return Optional.of(snapshot.finding(cause, row, whyOutside.get()).withAction(snapshot.retirementOf(row)));
     }
 

@@ -166,7 +166,7 @@ public final class OrphanRules {
         // An earlier log has had its alert by the time that the operator gives it up. An unfinished upload is
         // different, because any repair retires that without being asked.
         boolean isGivenUp = row != null && wasEverFinished(row) && Actor.hasRetired(row);
-        boolean isSettled = snapshot.isSuperseded(segment) || (isGivenUp && snapshot.isOfEarlierLog(segment));
+        boolean isSettled = snapshot.isSuperseded(segment) || (isGivenUp && snapshot.isOlderThanLeadersEpochs(segment));
         return possibleLastCopy(isSettled ? FindingCause.ABANDONED_OBJECTS : FindingCause.OUTSIDE_LOG, objects, why);
     }
 

@@ -123,7 +123,7 @@ final class OutcomeCheck {
      * outcomes.
      */
     List<Finding> observe(Verdict verdict) {
-        PartitionSnapshot snapshot = verdict.snapshot().withoutEarlierLog();
+        PartitionSnapshot snapshot = verdict.snapshot().withoutOlderEpochs();
         if (skipped.contains(snapshot.key()) || !snapshot.topic().existence().exists() || snapshot.isTieringOff()) {
             return List.of();
         }

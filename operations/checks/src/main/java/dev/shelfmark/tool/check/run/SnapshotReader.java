@@ -252,8 +252,8 @@ final class SnapshotReader {
     }
 
     /**
-     * Whether a partition has an earlier log, which an excerpt leaves out once the new log has grown around it. Only a
-     * partition whose summary allows for one costs a request.
+     * Whether a partition may have an earlier log, which an excerpt leaves out once the new log has grown around it. Only
+     * a partition whose summary allows for one costs a request.
      */
     boolean omitsEarlierLog(PartitionSnapshot snapshot) {
         LeaderLog log = snapshot.log();
@@ -262,7 +262,7 @@ final class SnapshotReader {
         }
         return EarlierLog.possibleEnds(snapshot.rows().summary().highestOffsets(), log).stream()
                 .flatMap(end -> finishedRowsAt(end, snapshot.key()).stream())
-                .anyMatch(snapshot::isOfEarlierLog);
+                .anyMatch(snapshot::isOlderThanLeadersEpochs);
     }
 
     private List<SegmentRecord> finishedRowsAt(long offset, PartitionKey key) {

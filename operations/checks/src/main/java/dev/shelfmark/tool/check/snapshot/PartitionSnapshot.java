@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -133,16 +134,18 @@ public record PartitionSnapshot(
 
     /** Returns the segments from before the log started again, if a leader has answered and there are any. */
     public Optional<EarlierLog> earlierLog() {
-        return log == null ? Optional.empty() : EarlierLog.among(rows.in(COPY_SEGMENT_FINISHED), log);
+        return log == null ? Optional.empty() : EarlierLog.among(rows.all(), log);
     }
 
-    public boolean isOfEarlierLog(SegmentRecord row) {
-        return log != null && EarlierLog.has(row, log);
+    /** Whether a segment is of an earlier log, or was abandoned in an epoch that the leader has forgotten since. */
+    public boolean isOlderThanLeadersEpochs(SegmentRecord row) {
+        return log != null && EarlierLog.mayHave(log).test(row);
     }
 
     /** Returns what the leader's uploads and retention work with. */
-    public PartitionSnapshot withoutEarlierLog() {
-        return earlierLog().isEmpty() ? this : withRows(rows.without(this::isOfEarlierLog));
+    public PartitionSnapshot withoutOlderEpochs() {
+        Predicate<SegmentRecord> isOlder = log == null ? row -> false : EarlierLog.mayHave(log);
+        return rows.all().stream().anyMatch(isOlder) ? withRows(rows.without(isOlder)) : this;
     }
 
     public boolean isPaused() {
@@ -222,17 +225,20 @@ public record PartitionSnapshot(
                 .anyMatch(gap -> held.intersects(gap.offsets()));
     }
 
+    /** Whether new records have taken the offsets of a segment outside the log, so that it is too late to bring it back. */
+    public boolean isOvertaken(SegmentRecord segment) {
+        return log != null && log.membershipOf(segment) != Membership.AHEAD && segment.endOffset() < log.end();
+    }
+
     /**
-     * Whether new records have taken the offsets of a segment outside the log, so that it is too late to bring it back.
-     * A segment that is older than the whole log may belong to other disks, unless the log was tiered since it began.
+     * Like {@link #isOvertaken}, for objects without a live row. If they are older than the whole log, they may belong to
+     * other disks, unless the log was tiered since it began.
      */
     public boolean isSuperseded(SegmentRecord segment) {
-        if (log == null || log.membershipOf(segment) == Membership.AHEAD || segment.endOffset() >= log.end()) {
-            return false;
-        }
-        int firstEpoch = log.firstEpoch().orElse(0);
-        return segment.leaderEpochs().lastEpoch() >= firstEpoch
-                || rows.summary().highestOffsets().ceilingKey(firstEpoch) != null;
+        int firstEpoch = log == null ? 0 : log.firstEpoch().orElse(0);
+        return isOvertaken(segment)
+                && (segment.leaderEpochs().lastEpoch() >= firstEpoch
+                        || rows.summary().highestOffsets().ceilingKey(firstEpoch) != null);
     }
 
     /**

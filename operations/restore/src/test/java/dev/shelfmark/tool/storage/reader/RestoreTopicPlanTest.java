@@ -140,6 +140,17 @@ final class RestoreTopicPlanTest {
     }
 
     @Test
+    void anOldUncleanElectionOffersNoSecondLog() throws IOException {
+        orders.write(3).upload(row -> row.finishedVersion(1));
+        orders.elect(2, 0);
+        deleted(Duration.ofHours(1));
+        uploaded(1);
+        leaderStartsAt(4, 1);
+
+        assertThat(plan("").exits(0).out().lines()).contains("0,3,1,0");
+    }
+
+    @Test
     void onceTheOldDisksAreBackTheLogOfTheMeantimeIsCopied() throws IOException {
         uploaded(9, 8, 7);
         orders.elect(0, 0);

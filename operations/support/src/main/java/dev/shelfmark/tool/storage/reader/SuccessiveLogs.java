@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.storage.reader;
 
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.tool.support.log.LogOrigin;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -102,20 +103,22 @@ public final class SuccessiveLogs {
     }
 
     /**
-     * Adds what the partition's leader knows. A segment belongs to an earlier log if it reaches into the leader's
-     * offsets, but is older than the leader's first epoch.
+     * Adds what the partition's leader knows. A segment belongs to an earlier log if it is older than the served log's
+     * {@link LogOrigin}.
      *
      * @param start the log start offset
      * @param firstEpoch the leader epoch of that offset, or -1 if the leader does not know it
      */
     public SuccessiveLogs servedFrom(long start, int firstEpoch) {
-        Predicate<SegmentRecord> isOlder = row -> row.leaderEpochs().lastEpoch() < firstEpoch;
+        LogOrigin origin = new LogOrigin(start, firstEpoch)
+                .tracedThrough(logs.stream().flatMap(List::stream).toList());
         List<List<SegmentRecord>> all = withLast(firstEpoch);
         List<SegmentRecord> newest = all.isEmpty() ? List.of() : all.get(all.size() - 1);
-        List<SegmentRecord> displaced = newest.stream()
-                .filter(isOlder.and(row -> row.endOffset() >= start))
-                .toList();
-        if (newest.stream().allMatch(isOlder) && (newest.isEmpty() || !displaced.isEmpty())) {
+        List<SegmentRecord> displaced =
+                newest.stream().filter(origin::isNewerThan).toList();
+        boolean hasServedRows =
+                newest.stream().anyMatch(row -> row.leaderEpochs().lastEpoch() >= origin.epoch());
+        if (!hasServedRows && (newest.isEmpty() || !displaced.isEmpty())) {
             all.add(List.of());
         } else if (displaced.stream().anyMatch(SegmentRecord::finished)) {
             // The rows that showed where the served log began have been purged, or it did begin in the middle of the
