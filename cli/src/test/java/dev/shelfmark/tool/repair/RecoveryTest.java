@@ -409,7 +409,7 @@ final class RecoveryTest extends TieredCluster {
 
         assertThat(repair(" --yes").exits(1).err()).contains("1 x EARLIER_LOG", "1 x OUTSIDE_LOG");
         assertThat(state()).isEqualTo(ClusterState.RECOVERING);
-        repair(" --yes --retire orders" + LOSE).exits(0);
+        repair(" --yes --retire orders --include EARLIER_LOG" + LOSE).exits(0);
         assertThat(rows()).map(SegmentRecord::state).containsExactly(DELETE_SEGMENT_FINISHED);
         assertThat(clean("").exits(0).err()).contains("would delete 0");
 

@@ -1,7 +1,9 @@
 package dev.shelfmark.tool.repair;
 
+import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.Sets;
+import com.google.common.collect.Table;
 import com.google.common.collect.TreeRangeSet;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionKey;
@@ -25,7 +27,6 @@ import dev.shelfmark.tool.support.log.Gap;
 import dev.shelfmark.tool.support.log.Gap.Position;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +66,9 @@ final class LostOffsets {
     private final List<Gap> cleared = new ArrayList<>();
 
     private final List<GroupGuard.Recheck> rechecks = new ArrayList<>();
-    private final Set<Object> examinedRows = new HashSet<>();
+
+    /** The lost segments that the examination has found and the repair has not retired, by partition and finding. */
+    private final Table<PartitionKey, Object, Finding> toRetire = HashBasedTable.create();
 
     LostOffsets(CheckSession session, ConsistencyChecker checker, RepairPolicy policy, SkipOption option) {
         this.session = session;
@@ -106,7 +109,6 @@ final class LostOffsets {
         if (guard != null) {
             guard.check(unpassed(paused));
             rechecks.add(guard.clear(unpassed(Sets.union(inUse, earlier))));
-            cleared.addAll(inUse);
         }
     }
 
@@ -122,11 +124,30 @@ final class LostOffsets {
     /** Whether a finding is a gap that this run gives up. */
     boolean givesUp(Finding finding) {
         Gap gap = finding.gap();
-        return gap != null && gap.position() != Position.ON_DISK && (inUse.contains(gap) || paused.contains(gap));
+        return gap != null
+                && gap.position() != Position.ON_DISK
+                && (paused.contains(gap)
+                        || inUse.stream()
+                                .filter(gap::isPartOf)
+                                .flatMap(this::asRepaired)
+                                .anyMatch(gap::isPartOf));
+    }
+
+    /** Notes the changes that the repair has made. */
+    void noteApplied(List<Finding> applied) {
+        applied.stream()
+                .filter(finding -> finding.cause() == FindingCause.ROW_WITHOUT_OBJECT)
+                .forEach(finding -> toRetire.remove(finding.place().key(), finding.identity()));
+    }
+
+    /** A segment keeps its row if its objects have returned since the examination, and then leaves no gap. */
+    private Stream<Gap> asRepaired(Gap examined) {
+        return examined.without(offsets(toRetire.row(keyOf(examined)).values(), all -> true)).stream();
     }
 
     /** Records what was given up, looks at the groups again, and returns whether all are still safe. */
     boolean afterRepair() {
+        inUse.stream().flatMap(this::asRepaired).forEach(cleared::add);
         new GapRecords(session, checker).update(cleared);
         print("gave up ", cleared);
         return rechecks.stream().filter(recheck -> !recheck.isStillClear()).count() == 0;
@@ -154,7 +175,7 @@ final class LostOffsets {
     boolean isUnexamined(Finding finding, CatalogueMode mode) {
         return mode == CatalogueMode.IN_USE
                 && finding.cause() == FindingCause.ROW_WITHOUT_OBJECT
-                && !examinedRows.contains(finding.identity());
+                && !toRetire.contains(finding.place().key(), finding.identity());
     }
 
     private void print(String verb, List<Gap> gaps) {
@@ -186,7 +207,7 @@ final class LostOffsets {
             List<Finding> retired = findings.stream()
                     .filter(finding -> finding.cause() == FindingCause.ROW_WITHOUT_OBJECT && policy.retires(finding))
                     .toList();
-            retired.forEach(finding -> examinedRows.add(finding.identity()));
+            retired.forEach(finding -> toRetire.put(finding.place().key(), finding.identity(), finding));
             if (!retired.isEmpty() && scope.mode() == CatalogueMode.IN_USE) {
                 requireLeader(partition, retired.get(0));
             }
@@ -234,7 +255,7 @@ final class LostOffsets {
                 .toList();
     }
 
-    private static RangeSet<Long> offsets(List<Finding> findings, Predicate<Finding> wanted) {
+    private static RangeSet<Long> offsets(Collection<Finding> findings, Predicate<Finding> wanted) {
         return TreeRangeSet.create(
                 findings.stream().filter(wanted).map(Finding::offsets).toList());
     }
@@ -253,8 +274,11 @@ final class LostOffsets {
     }
 
     private boolean isPaused(Gap gap) {
-        PartitionKey key = KafkaMapping.key(checker.clusterId(), gap.partition());
-        return !checker.isInUse() || !checker.topics().quarantinesOf(key).isEmpty();
+        return !checker.isInUse() || !checker.topics().quarantinesOf(keyOf(gap)).isEmpty();
+    }
+
+    private PartitionKey keyOf(Gap gap) {
+        return KafkaMapping.key(checker.clusterId(), gap.partition());
     }
 
     private Brokers brokers() {

@@ -3,6 +3,7 @@ package dev.shelfmark.tool.repair;
 import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.check.CheckSession;
 import dev.shelfmark.tool.check.SessionOptions;
+import dev.shelfmark.tool.check.finding.FindingType;
 import dev.shelfmark.tool.check.run.BucketIndex;
 import dev.shelfmark.tool.check.run.ConsistencyChecker;
 import dev.shelfmark.tool.support.cli.Confirmation;
@@ -13,10 +14,13 @@ import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.failure.ExitCode;
 import dev.shelfmark.tool.support.groups.SkipOption;
 import dev.shelfmark.tool.support.kafka.Brokers;
+import dev.shelfmark.tool.support.log.EarlierLog;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -62,11 +66,21 @@ public final class RepairCommand extends ToolCommand {
             split = ",",
             description = "Retire the finished rows of these topics (names, patterns or ids) if their objects are"
                     + " lost, their topic is deleted or no longer tiered, or their records are not in the log."
+                    + " An earlier log stays unless you add --include EARLIER_LOG."
                     + " Also records the topics' gaps as given up, so that they no longer count as a loss."
                     + " For a lost segment, the command first asks the leader, and protects the consumer groups"
                     + " unless the brokers take them past the gap. Kafka may then move the log start offset permanently, so first "
                     + ClusterIdentity.CHECK_FIRST + ".")
     private List<String> retire = new ArrayList<>();
+
+    @Option(
+            names = "--include",
+            paramLabel = "KIND",
+            split = ",",
+            description = "With EARLIER_LOG, which is the only kind that needs this option, --retire also gives up the"
+                    + " earlier logs of its topics. First bring back the records that you need (" + EarlierLog.GUIDE
+                    + ").")
+    private Set<FindingType> include = EnumSet.noneOf(FindingType.class);
 
     @Option(
             names = "--rewrite",
@@ -191,7 +205,17 @@ public final class RepairCommand extends ToolCommand {
         }
     }
 
+    private void validateInclude() {
+        if (include.stream().anyMatch(kind -> kind != FindingType.EARLIER_LOG)) {
+            throw CommandException.usage("--include takes only EARLIER_LOG; see 'shelfmark repair --help'");
+        }
+        if (!include.isEmpty() && retire.isEmpty()) {
+            throw CommandException.usage("--include needs --retire TOPIC, which says whose earlier log to give up");
+        }
+    }
+
     private void validate() {
+        validateInclude();
         // These options vouch for what is on the command line, so the configuration file must not add brokers or a
         // bucket.
         if (unknownTopics) {
@@ -219,6 +243,7 @@ public final class RepairCommand extends ToolCommand {
         if (acceptDataLoss != null && !acceptDataLoss.equals(clusterId)) {
             throw CommandException.usage("--accept-data-loss: the cluster is " + clusterId + ", not " + acceptDataLoss);
         }
-        return new RepairPolicy(retire, rewrite, acceptDataLoss != null, noBucketCheck);
+        return new RepairPolicy(
+                retire, include.contains(FindingType.EARLIER_LOG), rewrite, acceptDataLoss != null, noBucketCheck);
     }
 }

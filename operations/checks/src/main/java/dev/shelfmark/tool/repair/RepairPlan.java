@@ -65,7 +65,7 @@ record RepairPlan(
         return hasUnreadableRows() || hasUnacceptedEarlierLog();
     }
 
-    private boolean hasUnreadableRows() {
+    boolean hasUnreadableRows() {
         return losses.stream().anyMatch(cause -> cause.remedy() == Remedy.RETIRE && cause != FindingCause.EARLIER_LOG);
     }
 
@@ -149,7 +149,7 @@ record RepairPlan(
             if (findings.stream()
                     .anyMatch(finding -> finding.cause() == FindingCause.UNREADABLE_ROW && policy.rewrites(finding))) {
                 // Gaps are expected until the unreadable rows are rewritten, but missing segments may betray a copy.
-                findings.stream().filter(policy::needsRetireOption).forEach(this::addRemaining);
+                findings.stream().filter(policy::keeps).forEach(this::addRemaining);
                 return;
             }
             findings.stream()
@@ -164,8 +164,9 @@ record RepairPlan(
             } else if (finding.cause() == FindingCause.EXPIRED_ROW) {
                 topicsWithExpiredRows.add(finding.place().key().topicId());
             } else if (finding.cause() == FindingCause.EARLIER_LOG) {
-                unfinished.add("first bring back the records of the earlier log of " + topic + " (" + EarlierLog.GUIDE
-                        + "), because --retire " + Shell.quote(topic) + " gives that log up");
+                unfinished.add("the earlier log of " + topic + " is kept. Bring its records back if you need them ("
+                        + EarlierLog.GUIDE + "), and only then give it up with 'shelfmark repair --retire "
+                        + Shell.quote(topic) + " --include EARLIER_LOG'");
             } else if (policy.needsRetireOption(finding)) {
                 topicsToRetire.add(topic);
             } else if (finding.cause() == FindingCause.ROW_WITHOUT_OBJECT) {

@@ -12,14 +12,20 @@ import java.util.Set;
  * Decides which findings are repaired, based on what the operator has permitted.
  *
  * @param retirableTopics the topics given in {@code --retire}, as names, patterns or ids
+ * @param mayRetireEarlierLogs whether those topics' earlier logs go too: {@code --include EARLIER_LOG}
  * @param mayRewrite whether to overwrite rows that are unreadable or contradict their objects: {@code --rewrite}
  * @param acceptsDataLoss whether to resume tiered storage although the catalogue lacks records: {@code --accept-data-loss}
  * @param maySkipBucket whether to recover without listing the bucket: {@code --no-bucket-check}
  */
-record RepairPolicy(List<String> retirableTopics, boolean mayRewrite, boolean acceptsDataLoss, boolean maySkipBucket) {
+record RepairPolicy(
+        List<String> retirableTopics,
+        boolean mayRetireEarlierLogs,
+        boolean mayRewrite,
+        boolean acceptsDataLoss,
+        boolean maySkipBucket) {
 
     RepairPolicy withoutRewriting() {
-        return new RepairPolicy(retirableTopics, false, acceptsDataLoss, maySkipBucket);
+        return new RepairPolicy(retirableTopics, mayRetireEarlierLogs, false, acceptsDataLoss, maySkipBucket);
     }
 
     /** Returns those of a partition's findings that should be repaired. */
@@ -44,7 +50,7 @@ record RepairPolicy(List<String> retirableTopics, boolean mayRewrite, boolean ac
         return switch (finding.cause().remedy()) {
             case REPAIR -> true;
             case RECOVER -> mode == CatalogueMode.PAUSED;
-            case RETIRE -> !needsRetireOption(finding);
+            case RETIRE -> retires(finding);
             case REWRITE -> rewrites(finding);
             case CLEAN, CLEAN_IF_NAMED, BY_HAND -> false;
         };
@@ -60,14 +66,28 @@ record RepairPolicy(List<String> retirableTopics, boolean mayRewrite, boolean ac
         return mayRewrite && finding.cause().remedy() == Remedy.REWRITE && finding.action() != null;
     }
 
-    /** Whether a finding's row would be retired if the operator named its topic. */
-    boolean needsRetireOption(Finding finding) {
-        return finding.cause().remedy() == Remedy.RETIRE && finding.action() != null && !isRetirable(finding.place());
+    /** Whether a finding's row could be retired, but the operator has not asked for that. */
+    boolean keeps(Finding finding) {
+        return canBeRetired(finding) && !retires(finding);
     }
 
-    /** Whether a finding's row will be retired, because the operator has named its topic. */
+    /** Whether a finding's row would be retired if the operator named its topic, which is not enough for an earlier log. */
+    boolean needsRetireOption(Finding finding) {
+        return keeps(finding) && finding.cause() != FindingCause.EARLIER_LOG;
+    }
+
+    /**
+     * Whether a finding's row will be retired, because the operator has named its topic. An earlier log has to be named
+     * too, or the advice for one lost segment would give up all of that log.
+     */
     boolean retires(Finding finding) {
-        return finding.cause().remedy() == Remedy.RETIRE && finding.action() != null && isRetirable(finding.place());
+        return canBeRetired(finding)
+                && isRetirable(finding.place())
+                && (finding.cause() != FindingCause.EARLIER_LOG || mayRetireEarlierLogs);
+    }
+
+    private static boolean canBeRetired(Finding finding) {
+        return finding.cause().remedy() == Remedy.RETIRE && finding.action() != null;
     }
 
     boolean isRetirable(Finding.Place place) {

@@ -1,5 +1,6 @@
 package dev.shelfmark.tool.repair;
 
+import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.cluster.Quarantine;
 import dev.shelfmark.tool.check.CheckSession;
 import dev.shelfmark.tool.check.FindingsTable;
@@ -19,13 +20,12 @@ import dev.shelfmark.tool.support.console.Shell;
 import dev.shelfmark.tool.support.log.EarlierLog;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiPredicate;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,14 +53,12 @@ final class RepairRun implements AutoCloseable {
     /** Null in a preview. */
     private final @Nullable RepairExecutor executor;
 
-    /** Selects the findings that must be left alone in a mode, although the policy permits their repair. */
-    private final BiPredicate<Finding, CatalogueMode> isHeldBack;
-
-    /** Selects the gaps that the operator gives up with this run. */
-    private final Predicate<Finding> isGivenUp;
+    /** Null in a preview. */
+    private final @Nullable LostOffsets lostOffsets;
 
     private final List<CheckSummary> summaries = new ArrayList<>();
     private final Set<String> topicsToRetire = new TreeSet<>();
+    private final List<String> earlierLogsGivenUp = new ArrayList<>();
     private long repaired;
     private long notApplied;
     private boolean isComplete;
@@ -70,20 +68,18 @@ final class RepairRun implements AutoCloseable {
             ConsistencyChecker checker,
             RepairPolicy policy,
             @Nullable RepairExecutor executor,
-            BiPredicate<Finding, CatalogueMode> isHeldBack,
-            Predicate<Finding> isGivenUp) {
+            @Nullable LostOffsets lostOffsets) {
         this.session = session;
         this.checker = checker;
         this.policy = policy;
         this.executor = executor;
-        this.isHeldBack = isHeldBack;
-        this.isGivenUp = isGivenUp;
+        this.lostOffsets = lostOffsets;
         this.table = session.newTable(checker.advice());
     }
 
     /** Returns a run that prints what it would do. */
     static RepairRun previewing(CheckSession session, ConsistencyChecker checker, RepairPolicy policy) {
-        return new RepairRun(session, checker, policy, null, (finding, mode) -> false, finding -> false);
+        return new RepairRun(session, checker, policy, null, null);
     }
 
     /** Returns a run that repairs what the policy selects. */
@@ -93,7 +89,7 @@ final class RepairRun implements AutoCloseable {
             RepairPolicy policy,
             RepairExecutor executor,
             LostOffsets lostOffsets) {
-        return new RepairRun(session, checker, policy, executor, lostOffsets::isUnexamined, lostOffsets::givesUp);
+        return new RepairRun(session, checker, policy, executor, lostOffsets);
     }
 
     /** Runs over a single scope, then completes and closes this run. */
@@ -171,10 +167,13 @@ final class RepairRun implements AutoCloseable {
                 List<Finding> selected = Finding.hasQuarantine(findings)
                         ? List.of()
                         : permitted.select(findings, scope.mode()).stream()
-                                .filter(finding -> !isHeldBack.test(finding, scope.mode()))
+                                .filter(finding ->
+                                        lostOffsets == null || !lostOffsets.isUnexamined(finding, scope.mode()))
                                 .toList();
                 writers.start(() -> writer.apply(selected), failed -> {
-                    repaired += selected.size() - failed.size();
+                    keepAccountOf(selected.stream()
+                            .filter(finding -> !failed.contains(finding))
+                            .toList());
                     builder.addNotApplied(failed.size());
                     table.add(withoutGroupCommands(findings), outcomes(Set.copyOf(selected), failed, success));
                 });
@@ -191,13 +190,33 @@ final class RepairRun implements AutoCloseable {
         return plan;
     }
 
+    /** Notes what was applied in one partition, so that the last lines report that rather than what was planned. */
+    private void keepAccountOf(List<Finding> applied) {
+        List<SegmentRecord> earlierLog = applied.stream()
+                .filter(finding -> finding.cause() == FindingCause.EARLIER_LOG)
+                .map(finding -> ((Finding.PutRow) Objects.requireNonNull(finding.action())).after())
+                .toList();
+        if (!earlierLog.isEmpty()) {
+            Finding.Place place = applied.get(0).place();
+            earlierLogsGivenUp.add("the earlier log of " + place.topic() + "-" + place.partition() + " ("
+                    + EarlierLog.describeSize(earlierLog) + ")");
+        }
+        repaired += applied.size() - earlierLog.size();
+        if (lostOffsets != null) {
+            lostOffsets.noteApplied(applied);
+        }
+    }
+
     private Function<Finding, Outcome> outcomes(Set<Finding> selected, Set<Finding> failed, Outcome success) {
         return finding -> {
             if (failed.contains(finding)) {
                 return Outcome.NOT_APPLIED;
             }
-            if (isGivenUp.test(finding)) {
+            if (lostOffsets != null && lostOffsets.givesUp(finding)) {
                 return Outcome.GIVEN_UP;
+            }
+            if (finding.cause() == FindingCause.EARLIER_LOG && selected.contains(finding)) {
+                return executor == null ? Outcome.WOULD_GIVE_UP : Outcome.GIVEN_UP;
             }
             return selected.contains(finding) ? success : outcomeOfUnrepaired(finding);
         };
@@ -218,7 +237,7 @@ final class RepairRun implements AutoCloseable {
     void showUnrepaired(List<Finding> findings) {
         table.add(withoutGroupCommands(findings), this::outcomeOfUnrepaired);
         findings.stream()
-                .filter(finding -> policy.needsRetireOption(finding) && finding.cause() != FindingCause.EARLIER_LOG)
+                .filter(policy::needsRetireOption)
                 .forEach(finding -> topicsToRetire.add(finding.place().topic()));
     }
 
@@ -253,6 +272,7 @@ final class RepairRun implements AutoCloseable {
             session.print("stopped after " + Formats.count(executor.changes(), "change")
                     + ". These changes are kept, and you can run the same command again to continue");
         }
+        earlierLogsGivenUp.forEach(log -> session.print((executor == null ? "would give up " : "gave up ") + log));
     }
 
     private void printHints() {
@@ -275,10 +295,6 @@ final class RepairRun implements AutoCloseable {
             String rescue = table.counts().containsKey(FindingCause.DELETED_TOPIC)
                     ? "if a topic was lost rather than deleted, first save its records with 'shelfmark restore topic'; "
                     : "";
-            if (table.counts().containsKey(FindingCause.EARLIER_LOG)) {
-                rescue += "--retire also gives up a topic's earlier log, so first bring back its records ("
-                        + EarlierLog.GUIDE + "); ";
-            }
             session.print(rescue + "before you give up the segments that are marked 'needs --retire', "
                     + ClusterIdentity.CHECK_FIRST + ". Then add --retire "
                     + Shell.quote(String.join(",", topicsToRetire)));

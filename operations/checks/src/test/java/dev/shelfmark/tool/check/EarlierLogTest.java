@@ -16,10 +16,14 @@ import dev.shelfmark.tool.support.kafka.MemoryBrokers;
 import dev.shelfmark.tool.support.kafka.PartitionLog;
 import dev.shelfmark.tool.support.kafka.TopicInfo;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
@@ -33,6 +37,7 @@ final class EarlierLogTest extends TieredCluster {
 
     private static final TopicPartition PARTITION = new TopicPartition(TOPIC, 7);
     private static final int NEW_EPOCH = 5;
+    private static final String GIVE_UP = " --retire orders --include EARLIER_LOG";
 
     EarlierLogTest(@TempDir Path directory) throws IOException {
         super(directory);
@@ -57,11 +62,12 @@ final class EarlierLogTest extends TieredCluster {
     }
 
     /** The new log is tiered up to its end. */
-    private void startAgain(long start, long end) {
-        tier(NEW_EPOCH, start, end);
+    private List<SegmentRecord> startAgain(long start, long end) {
+        List<SegmentRecord> segments = tier(NEW_EPOCH, start, end);
         shell.brokers.logRanges.put(PARTITION, new LogRange(start, NEW_EPOCH, end));
         localStart(end);
         latestTiered(end - 1);
+        return segments;
     }
 
     private Result quick() {
@@ -78,11 +84,20 @@ final class EarlierLogTest extends TieredCluster {
         startAgain(0, 0);
 
         assertThat(words(quick().exits(1)))
-                .contains("9 x EARLIER_LOG", "has started again", "900 offsets in 9 segments", "is now offset 0")
+                .contains(
+                        "9 x EARLIER_LOG",
+                        "lost their disks",
+                        "unclean election",
+                        "900 offsets in 9 segments",
+                        "is now offset 0")
                 .containsSubsequence(
+                        "elect",
                         "retention.bytes to -1",
+                        "settings backup",
+                        "restart",
+                        "reset",
                         "restore topic",
-                        "repair --retire",
+                        "repair --retire TOPIC --include EARLIER_LOG",
                         "command: shelfmark restore topic --topic orders --to orders-restored --broker-config FILE");
         assertThat(kinds()).containsExactly("EARLIER_LOG");
     }
@@ -115,7 +130,7 @@ final class EarlierLogTest extends TieredCluster {
         startAgain(0, 5_000);
         assertThat(words(quick().exits(1))).contains("300 offsets in 3 segments");
 
-        repair(" --retire orders --yes").exits(0);
+        repair(GIVE_UP + " --yes").exits(0);
 
         assertThat(quick().exits(0).err()).containsPattern("1 partition, 1?\\d segments read by a quick check");
     }
@@ -141,7 +156,7 @@ final class EarlierLogTest extends TieredCluster {
         latestTiered(999);
 
         assertThat(kinds()).isSubsetOf("LATE_REPLICA");
-        repair(" --retire orders --yes");
+        repair(GIVE_UP + " --yes");
         assertThat(rows()).allMatch(SegmentRecord::finished);
     }
 
@@ -204,15 +219,26 @@ final class EarlierLogTest extends TieredCluster {
     }
 
     @Test
-    void onlyARepairThatNamesTheTopicGivesItUp() {
+    void onlyARepairThatNamesTheTopicAndTheKindGivesItUp() {
         List<SegmentRecord> earlier = tier(2, 0, 300);
         startAgain(0, 100);
 
-        assertThat(words(repair(" --yes").exits(1)))
-                .containsSubsequence("lost-disks.md", "--retire orders gives that log up");
+        for (String options : List.of("", " --retire orders", LOSE, " --retire others --include EARLIER_LOG")) {
+            Result repair = repair(options + " --yes --output json").exits(1);
+
+            assertThat(repair.values("result")).containsExactly("left");
+            assertThat(words(repair)).contains("lost-disks.md", "'shelfmark repair" + GIVE_UP + "'");
+        }
+        Result preview = repair(GIVE_UP + " --output json").exits(0);
+        assertThat(preview.values("result")).containsExactly("would give up");
+        assertThat(preview.err())
+                .contains("would repair 0;", "would give up the earlier log of orders-7 (300 offsets in 3 segments)\n");
         assertThat(rows()).allMatch(SegmentRecord::finished);
 
-        withoutPausing(() -> repair(" --retire orders --yes").exits(0));
+        Result repair =
+                withoutPausing(() -> repair(GIVE_UP + " --yes --output json").exits(0));
+        assertThat(repair.values("result")).containsExactly("given up");
+        assertThat(repair.err()).contains("gave up the earlier log of orders-7 (300 offsets in 3 segments)\n");
         assertThat(check("").exits(1).err()).contains("command: shelfmark clean --include OUTSIDE_LOG");
         assertThat(check("").out().lines().skip(1)).singleElement().asString().contains(",3,warning,");
         assertThat(clean(" --include OUTSIDE_LOG --age 60d").exits(0).err())
@@ -225,6 +251,113 @@ final class EarlierLogTest extends TieredCluster {
         assertThat(earlier)
                 .allSatisfy(row -> assertThat(object(orders, row, "log")).doesNotExist());
         assertThat(check("").exits(0).err()).contains("no findings: 1 partition, 1 segment");
+    }
+
+    private void loseObjects(SegmentRecord segment) throws IOException {
+        for (String file : List.of("log", "indexes", "rsm-manifest")) {
+            Files.delete(object(orders, segment, file));
+        }
+    }
+
+    @Test
+    void aBucketThatLooksLikeACopyIsRefusedWithAnOptionThatKeepsIt() throws IOException {
+        List<SegmentRecord> earlier = tier(2, 0, 300);
+        List<SegmentRecord> current = startAgain(0, 300);
+        row(in(SegmentState.COPY_SEGMENT_STARTED, current.get(0)));
+        loseObjects(row(at(Shell.NOW, current.get(2))));
+        shell.store().initCatalogueId(Shell.CLUSTER, "id");
+        String options = " --retire orders --trust-bucket --age 0s --yes";
+        shell.now = Shell.NOW.plusSeconds(1);
+
+        assertThat(words(repair(options).exits(1)))
+                .contains("segments without a row", "add" + LOSE + ", which keeps the earlier log");
+
+        assertThat(repair(options + LOSE).err()).contains("verified 1 partition");
+        assertThat(earlier).allMatch(row -> state(row) == COPY_SEGMENT_FINISHED);
+    }
+
+    @Test
+    void theOptionNeedsATopicAndTakesNoOtherKind() {
+        assertThat(repair(" --include EARLIER_LOG").exits(2).err()).contains("--retire TOPIC");
+        assertThat(repair(" --retire orders --include OUTSIDE_LOG").exits(2).err())
+                .contains("only EARLIER_LOG");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theAdviceForALostSegmentOfTheNewLogGivesUpOnlyThatSegment(Paused paused) throws IOException {
+        List<SegmentRecord> earlier = tier(2, 0, 900);
+        SegmentRecord lost = startAgain(0, 400).get(2);
+        loseObjects(lost);
+        heartbeat(1, 1);
+        shell.brokers.settings.put(
+                1, Map.of("remote.log.metadata.manager.class.name", "dev.shelfmark.CatalogueRemoteLogMetadataManager"));
+        assertThat(check("").exits(1).err()).contains("command: shelfmark repair --retire orders\n");
+        makeTheRepairPause(paused);
+
+        Result repair = repair(" --retire orders --yes" + (paused == Paused.NOTHING ? "" : LOSE));
+
+        assertThat(earlier).allMatch(row -> state(row) == COPY_SEGMENT_FINISHED);
+        assertThat(repair.exits(1).err().lines().filter(line -> line.startsWith("gave up")))
+                .containsExactly("gave up offsets 200 to 299 of orders-7");
+        assertThat(state(lost)).isEqualTo(DELETE_SEGMENT_FINISHED);
+        assertThat(kinds()).containsExactly("EARLIER_LOG");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"THE_PARTITION", "THE_CLUSTER"})
+    void aRecoveryGivesItUpOnlyOnRequest(Paused paused) {
+        tier(2, 0, 300);
+        startAgain(0, 100);
+        makeTheRepairPause(paused);
+
+        repair(" --retire orders --yes").exits(1);
+        assertThat(rows()).allMatch(SegmentRecord::finished);
+
+        assertThat(repair(GIVE_UP + " --yes").exits(0).err())
+                .containsOnlyOnce("gave up the earlier log of orders-7 (300 offsets in 3 segments)");
+    }
+
+    /** Epoch 2 was cut at offset 250, and retention has since deleted the segments that lead from there to the log. */
+    private void electUncleanlyAndExpire() {
+        tier(2, 400, 900);
+        row(expired(200, 299, Map.of(2, 200L, 3, 250L)));
+        row(expired(300, 399, Map.of(4, 300L)));
+        startAgain(400, 1_000);
+    }
+
+    private static SegmentRecord expired(long start, long end, Map<Integer, Long> epochs) {
+        return SegmentRecord.builder(UUID.randomUUID(), start, end, LeaderEpochs.of(new TreeMap<>(epochs)))
+                .state(DELETE_SEGMENT_FINISHED)
+                .finishedVersion(1)
+                .brokerId(3)
+                .eventTimestampMs(Shell.NOW.minus(Duration.ofDays(1)).toEpochMilli())
+                .build();
+    }
+
+    @Test
+    void anOldUncleanElectionStaysAWarning() {
+        electUncleanlyAndExpire();
+
+        assertThat(kinds()).containsExactly("OUTSIDE_LOG");
+        assertThat(shell.runConfigured("check --quick --output json" + BROKERS).values("severity"))
+                .containsOnly("warning");
+        assertThat(check("").err()).contains("command: shelfmark repair --retire orders\n");
+
+        repair(" --retire orders --yes").exits(0);
+        clean(" --include OUTSIDE_LOG").exits(0);
+        clean(" --include OUTSIDE_LOG --yes").exits(0);
+        check("").exits(0);
+    }
+
+    /** The new log's first rows have been purged, so its oldest row begins in the middle of the earlier log. */
+    @Test
+    void offsetsAloneDoNotShowThatTheLogHasContinuedAnEpoch() {
+        row(expired(100, 199, Map.of(2, 100L)));
+        tier(2, 200, 900);
+        startAgain(200, 1_000);
+
+        assertThat(kinds()).containsExactly("EARLIER_LOG");
     }
 
     /** A clone with empty disks looks the same, so the operator has to vouch for the brokers, but need not give anything up. */

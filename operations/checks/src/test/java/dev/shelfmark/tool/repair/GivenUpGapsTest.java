@@ -117,6 +117,40 @@ final class GivenUpGapsTest extends TieredCluster {
         check("").exits(0);
     }
 
+    /** The leader is asked to confirm a loss after the examination, and before any row is changed. */
+    private void returnDuringTheRepair(SegmentRecord segment) {
+        var answers = shell.brokers.fetchResults;
+        shell.brokers.fetchResults = offset -> {
+            upload(segment);
+            return answers.apply(offset);
+        };
+    }
+
+    @Test
+    void noGapIsRecordedWhoseObjectsReturnDuringTheRepair() {
+        returnDuringTheRepair(row(lost));
+
+        Result repair = repair(RETIRE);
+
+        assertThat(state(lost)).isEqualTo(COPY_SEGMENT_FINISHED);
+        assertThat(recorded()).isEmpty();
+        assertThat(repair.err().lines().filter(line -> line.contains("100 to 199")))
+                .isEmpty();
+    }
+
+    @Test
+    void onlyTheRestOfAGapIsRecordedIfSomeOfItsObjectsReturn() throws IOException {
+        loseObjects(next);
+        returnDuringTheRepair(row(lost));
+
+        Result repair = repair(RETIRE + " --output json");
+
+        assertThat(recorded()).containsExactly("200-299 in [2] after 0 days");
+        assertThat(repair.values("result")).containsExactly("repaired", "given up");
+        assertThat(repair.err()).contains("gave up offsets 200 to 299 of orders-7\n");
+        check("").exits(0);
+    }
+
     @Test
     void aRetiredSecondCopyExcusesNoLoss() {
         row(in(DELETE_SEGMENT_FINISHED, lost).toBuilder()
@@ -155,7 +189,7 @@ final class GivenUpGapsTest extends TieredCluster {
 
         assertThat(kinds()).contains("GAP");
 
-        repair(RETIRE).exits(0);
+        repair(RETIRE + " --include EARLIER_LOG").exits(0);
         assertThat(recorded()).containsExactly("100-199 in [5] after 0 days");
     }
 

@@ -2,6 +2,8 @@ package dev.shelfmark.tool.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Sets;
+import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.repair.ModelBucket.Upload;
 import dev.shelfmark.tool.repair.ModelLog.Message;
 import java.util.Collection;
@@ -62,10 +64,37 @@ final class Judge {
                         .filter(message -> !reads.isInReadableSegment(message) && !givenUp.contains(message))
                         .filter(message -> alarms.stream().noneMatch(alarm -> alarm.names(message.offset())))
                         .toList());
+        examineEarlierLog(findings);
         findings.stream()
                 .filter(finding -> GAPS.contains(finding.kind()))
                 .forEach(gap ->
                         requireNo("offsets that check wrongly reports as a gap", notMissing(gap.first(), gap.last())));
+    }
+
+    private void examineEarlierLog(List<Printed> findings) {
+        Set<Upload> unreported = earlierLog();
+        findings.stream()
+                .filter(finding -> finding.kind().equals("EARLIER_LOG"))
+                .forEach(finding -> finding.upload().ifPresent(unreported::remove));
+        requireNo("segments of an earlier log that check does not report as such", unreported);
+    }
+
+    /**
+     * Returns the segments from before the disks were last emptied that the log's start has yet to pass, as far as their
+     * rows are finished and right. While tiering is off, Kafka is about to delete them all.
+     */
+    Set<Upload> earlierLog() {
+        return cluster.uploadsWhoseRow(SegmentRecord::finished).stream()
+                .filter(upload -> cluster.isTiered() && upload.segment.endOffset() >= log.start)
+                .filter(upload -> upload.records.stream().allMatch(log::isFromLostDisks))
+                .filter(upload ->
+                        cluster.catalogue.row(upload.id()).orElseThrow().endOffset() == upload.segment.endOffset())
+                .collect(Collectors.toCollection(LinkedHashSet::new));
+    }
+
+    /** Requires that these segments of an earlier log have kept their rows. */
+    void requireKept(Set<Upload> earlierLog) {
+        requireNo("segments of an earlier log that were retired unasked", Sets.difference(earlierLog, earlierLog()));
     }
 
     /**

@@ -34,9 +34,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Whatever has happened to a partition, {@code check} must report exactly the records that cannot be read, and its advice
- * must bring back every intact record, take none away, and end in a green {@code check}. A {@link RandomHistory} happens
- * to a {@link ModelCluster}, an {@link Operator} runs the real commands, and the {@link Judge} watches. A failure prints
- * the whole history.
+ * must bring back every intact record, take none away, and end in a green {@code check}. An earlier log must be reported,
+ * and retired only on request. A {@link RandomHistory} happens to a {@link ModelCluster}, an {@link Operator} runs the
+ * real commands, and the {@link Judge} watches. A failure prints the whole history.
  */
 final class LastCopyTest {
 

@@ -28,6 +28,9 @@ final class ModelLog {
     /** The records before this offset were deleted on purpose. The log start offset can also move by accident. */
     private int firstWanted;
 
+    /** The epochs before this one were written to disks that have been emptied since. */
+    private int firstEpochOfDisks;
+
     int start;
     int localStart;
 
@@ -67,9 +70,14 @@ final class ModelLog {
 
     /** Forgets where the log began, as a replica with an empty disk has. */
     void forgetOffsets() {
+        firstEpochOfDisks = epoch + 1;
         firstWanted = 0;
         start = 0;
         localStart = 0;
+    }
+
+    boolean isFromLostDisks(Message message) {
+        return message.epoch() < firstEpochOfDisks;
     }
 
     int epochAt(int offset) {

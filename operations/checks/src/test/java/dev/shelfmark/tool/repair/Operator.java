@@ -31,8 +31,7 @@ final class Operator {
      */
     private static final Set<String> NAMED_LOSSES = Set.of("POSSIBLE_LAST_COPY", "UNDELETED_SEGMENT");
 
-    /** The kinds of finding whose advice ends with {@code --retire}, once the operator has saved what can be saved. */
-    private static final Set<String> GIVEN_UP_BY_RETIRING = Set.of("GAP", "EARLIER_LOG");
+    private static final String WITH_EARLIER_LOG = " --include EARLIER_LOG";
 
     private static final Pattern ADVISED_OPTION =
             Pattern.compile("--(retire " + TOPIC + "|accept-data-loss " + Shell.CLUSTER + ")");
@@ -83,8 +82,12 @@ final class Operator {
         repair.ifPresent(this::repair);
         List<Printed> left = repair.isPresent() ? check() : findings;
         left.forEach(this::actByHand);
-        if (left.stream().anyMatch(finding -> GIVEN_UP_BY_RETIRING.contains(finding.kind()))) {
+        // The advice for these two kinds ends with --retire, once the operator has saved what can be saved.
+        if (left.stream().anyMatch(finding -> finding.kind().equals("GAP"))) {
             repair(" --retire " + TOPIC);
+        }
+        if (left.stream().anyMatch(finding -> finding.kind().equals("EARLIER_LOG"))) {
+            repair(" --retire " + TOPIC + WITH_EARLIER_LOG);
         }
         if (repair.isPresent()) {
             advisedOptions(left, "clean").ifPresent(this::clean);
@@ -150,7 +153,9 @@ final class Operator {
     void repair(String options) {
         Set<Upload> doomedAnyway = Sets.union(Set.copyOf(cluster.dueForDeletion()), markedForDeletion());
         Runnable repairAndCarryOn = () -> {
+            Set<Upload> toKeep = options.contains(WITH_EARLIER_LOG) ? Set.of() : judge.earlierLog();
             Result repair = insistOn("repair --yes --wait 0s --compare" + options);
+            judge.requireKept(toKeep);
             boolean hasSucceeded = repair.exit() == 0;
             hasRepaired |= hasSucceeded && repair.values("result").contains("repaired");
             Sets.difference(markedForDeletion(), doomedAnyway).forEach(upload -> cluster.delete(upload, FILES));

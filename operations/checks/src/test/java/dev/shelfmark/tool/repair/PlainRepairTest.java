@@ -143,7 +143,7 @@ final class PlainRepairTest extends TieredCluster {
                             .withAction(new Finding.PutRow(row, in(state, row))))
                     .toList();
 
-            assertThat(new RepairPolicy(List.of(), false, false, false).select(findings, mode))
+            assertThat(new RepairPolicy(List.of(), false, false, false, false).select(findings, mode))
                     .isEmpty();
         }
     }

@@ -57,7 +57,7 @@ public enum FindingCause {
      * records. Consumers get stuck, or skip records without an error.
      */
     DAMAGED_OBJECT(FindingType.DAMAGED_SEGMENT, Severity.LOSS, Remedy.BY_HAND),
-    /** A finished segment is from before the partition's log started again. */
+    /** A finished segment is older than the partition's log. Retiring it also needs {@code --include EARLIER_LOG}. */
     EARLIER_LOG(FindingType.EARLIER_LOG, Severity.LOSS, Remedy.RETIRE),
     /**
      * A finished segment holds records that are not in the brokers' log. Once its row is retired, brokers neither read

@@ -67,15 +67,18 @@ public enum FindingType {
             "Configure the storage plugin with every key that it has ever used. If those keys work"
                     + " for other segments of the same age, restore the objects."),
     EARLIER_LOG(
-            "A partition's log has started again in a newer leader epoch, because all its replicas have lost their disks,"
-                    + " or after an unclean election. Consumers cannot read the earlier log's tiered records. The plugin"
-                    + " keeps each of its segments only until the new log's start has passed that segment.",
-            "First keep the records: set the topic's retention.ms and retention.bytes to -1, and neither delete the topic"
-                    + " nor turn its tiering off. " + Advice.WATCH_THE_DISKS
-                    + " Next, bring the records back, either into a new topic with 'shelfmark restore topic', or at their"
-                    + " old offsets with 'shelfmark restore cluster' (" + EarlierLog.GUIDE
-                    + "). Only when you no longer"
-                    + " need the earlier log, give it up with 'shelfmark repair --retire'."),
+            "Some tiered segments are older than all leader epochs of their partition's log, so consumers cannot read"
+                    + " them. Either the log has started again because its replicas have lost their disks, or an unclean"
+                    + " election has abandoned the segments, and no row shows that election. The plugin"
+                    + " keeps each of these segments only until the log's start has passed it.",
+            "If disks were lost, follow " + EarlierLog.GUIDE + ". Before you start another empty broker, elect a"
+                    + " surviving replica wherever there is one. To keep the records, set the topic's retention.ms and"
+                    + " retention.bytes to -1, and neither delete the topic nor turn its tiering off. "
+                    + Advice.WATCH_THE_DISKS
+                    + " Copy the settings backup, restart each follower that has kept its disk, and then reset the"
+                    + " consumer groups, which would skip new records. Next, bring the records back with 'shelfmark"
+                    + " restore topic' or 'shelfmark restore cluster'. Whatever the cause, give the segments up only when"
+                    + " you no longer need them, with 'shelfmark repair --retire TOPIC --include EARLIER_LOG'."),
     OUTSIDE_LOG(
             "A segment contains records that are not in the brokers' log, so it may be their only copy. This happens"
                     + " after an unclean leader election, or when the brokers' disks are lost or restored from a snapshot.",

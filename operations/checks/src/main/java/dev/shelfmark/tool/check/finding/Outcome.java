@@ -6,6 +6,7 @@ public enum Outcome {
     LEFT("left"),
     NEEDS_RETIRE("needs --retire"),
     WOULD_REPAIR("would repair"),
+    WOULD_GIVE_UP("would give up"),
     REPAIRED("repaired"),
     GIVEN_UP("given up"),
     NOT_APPLIED("not applied"),

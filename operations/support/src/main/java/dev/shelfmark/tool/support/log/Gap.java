@@ -1,6 +1,7 @@
 package dev.shelfmark.tool.support.log;
 
 import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
 import dev.shelfmark.tool.support.console.Formats;
 import java.util.List;
 import java.util.Map;
@@ -75,6 +76,24 @@ public record Gap(
     /** Returns what is left of the gap in a log that ends before this offset. */
     Optional<Gap> before(long logEnd) {
         return part(start, Math.min(end, logEnd), beginsLog);
+    }
+
+    /** Returns what is left of the gap if segments hold these offsets after all. */
+    public List<Gap> without(RangeSet<Long> held) {
+        return held.complement().subRangeSet(offsets()).asRanges().stream()
+                .map(rest -> new Gap(
+                        partition,
+                        rest.lowerEndpoint(),
+                        rest.upperEndpoint(),
+                        epochsWithin(epochs, rest.lowerEndpoint(), rest.upperEndpoint()),
+                        rest.upperEndpoint() < end && position != Position.ON_DISK ? Position.BEFORE_SEGMENT : position,
+                        beginsLog && rest.lowerEndpoint() == start))
+                .toList();
+    }
+
+    /** Whether the other gap has all of this one's offsets. */
+    public boolean isPartOf(Gap other) {
+        return other.start <= start && end <= other.end && partition.equals(other.partition);
     }
 
     private Optional<Gap> part(long from, long to, boolean isFirst) {
