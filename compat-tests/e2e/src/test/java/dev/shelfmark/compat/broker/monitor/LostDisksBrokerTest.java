@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.shelfmark.compat.broker.Broker;
 import dev.shelfmark.compat.broker.Checkout;
 import dev.shelfmark.compat.broker.FileTrees;
+import dev.shelfmark.compat.broker.GuideShell;
 import dev.shelfmark.compat.broker.Kafka;
 import dev.shelfmark.compat.broker.KafkaDistribution;
 import dev.shelfmark.compat.broker.Ledger;
@@ -28,11 +29,13 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -44,13 +47,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The brokers return with empty disks, twice. The bucket keeps every segment, the alert fires, and the commands that
- * {@code check} advises bring the records back and end the alert.
+ * The brokers return with empty disks, twice. The bucket keeps every segment, the alert fires, and the steps of the guide
+ * and of {@code check} save the logs that have a surviving replica, bring the other records back and end the alert.
  */
 @Tag("long-commands")
 final class LostDisksBrokerTest {
 
     private static final Pattern RESTORE = Pattern.compile("shelfmark (restore topic --.*)");
+    private static final Pattern RETIRE = Pattern.compile("'shelfmark (repair --retire (?!TOPIC)[^']*)'");
+    private static final String GROUP = "billing";
+    private static final long COMMITTED = 50;
 
     private final Path directory;
 
@@ -121,13 +127,25 @@ final class LostDisksBrokerTest {
             tierMore(busy, 150);
             remember(busy);
 
-            // This time the follower keeps its disk, but it has left the in-sync replicas, so the empty broker leads.
-            busy.lead(0, 1, List.of(1, 2));
+            TieredTopic rescued = tiered("rescued");
+            List<String> records = values(rescued, rescued.offsets(0).end());
+            var position = Map.of(busy.partition(0), new OffsetAndMetadata(COMMITTED));
+            Kafka.answer(
+                    cluster.admin().alterConsumerGroupOffsets(GROUP, position).all(), "committing");
+
+            // This time the follower keeps its disk, but it has left the in-sync replicas. The empty broker therefore
+            // leads, except where the follower is elected first.
             cluster.broker(2).stop();
             topics.forEach(topic -> topic.awaitInSync(0, Set.of(1)));
+            rescued.awaitInSync(0, Set.of(1));
             cluster.broker(1).stop();
             empty(cluster.broker(1));
-            start(cluster.brokers(), topics);
+            cluster.broker(2).start();
+            cluster.awaitUp(cluster.broker(2));
+            followGuide("kafka-leader-election.sh", rescued.name());
+            followGuide("kafka-leader-election.sh", "__consumer_offsets");
+            start(List.of(cluster.broker(1)), topics);
+            followGuide("kafka-configs.sh", busy.name());
             // As the guide says, because Kafka never lowers the offset up to which a running broker takes its log for
             // tiered.
             cluster.broker(2).stop();
@@ -136,7 +154,28 @@ final class LostDisksBrokerTest {
             tierMore(busy, 100);
             tierMore(trimmed, 100);
 
+            rescued.awaitInSync(0, Set.of(1, 2));
+            assertThat(values(rescued, records.size())).isEqualTo(records);
+            assertThat(committed(busy))
+                    .as("an offset of the lost log, within the new one")
+                    .isEqualTo(COMMITTED);
+            followGuide("kafka-consumer-groups.sh", busy.name());
+            assertThat(committed(busy)).isZero();
+
             watchAndMend(topics);
+        }
+
+        /** Uses the newest Kafka's tools with any brokers, because Kafka 3 has some of them in other packages. */
+        private void followGuide(String tool, String topic) throws IOException {
+            new GuideShell(cluster, KafkaDistribution.locate(), directory.resolve("guide"))
+                    .run(GuideShell.block("lost-disks.md", tool).replace("orders", topic));
+        }
+
+        private long committed(TieredTopic topic) {
+            var offsets = cluster.admin().listConsumerGroupOffsets(GROUP).partitionsToOffsetAndMetadata();
+            return Objects.requireNonNull(
+                            Kafka.answer(offsets, "reading the offsets").get(topic.partition(0)))
+                    .offset();
         }
 
         private void watchAndMend(List<TieredTopic> topics) throws IOException {
@@ -178,6 +217,8 @@ final class LostDisksBrokerTest {
         }
 
         private static void tierMore(TieredTopic topic, int records) {
+            // A leader that refuses a producer's first batch and takes the second would refuse the first for good.
+            topic.await(0, "served", any -> true);
             try (Ledger ledger = new Ledger(topic, 0)) {
                 ledger.write(records);
             }
@@ -258,7 +299,15 @@ final class LostDisksBrokerTest {
                 rest.removeAll(lost);
                 newSegments.put(topic, rest);
             });
-            shelfmark("repair --retire idle,busy,trimmed --yes" + bucket).exits(0);
+            String kept = shelfmark("repair --retire idle,busy,trimmed --yes" + bucket)
+                    .exits(1)
+                    .output();
+            List<String> advised =
+                    RETIRE.matcher(kept).results().map(match -> match.group(1)).toList();
+            assertThat(advised).hasSameSizeAs(lostSegments.keySet());
+            for (String command : advised) {
+                assertThat(shelfmark(command + " --yes" + bucket).output()).contains("gave up the earlier log of");
+            }
             assertThat(shelfmark("check --age 0s" + bucket).exits(1).output())
                     .contains("command: shelfmark clean --include OUTSIDE_LOG");
             String clean = "clean --include OUTSIDE_LOG --age 0s --plan " + directory.resolve("plan.jsonl") + bucket;

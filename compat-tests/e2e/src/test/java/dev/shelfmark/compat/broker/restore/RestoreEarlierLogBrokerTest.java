@@ -144,6 +144,8 @@ class RestoreEarlierLogBrokerTest {
         private void tier(String log, long from, long to, TieredTopic... topics) {
             try (var producer = RestoreBrokerTest.producer(cluster.clientSettings(), Map.of("batch.size", 1_024))) {
                 for (TieredTopic topic : topics) {
+                    // A leader that refuses the first batch and takes the second would refuse the first for good.
+                    topic.await(0, "served up to offset " + from, now -> now.end() == from);
                     LongStream.range(from, to)
                             .mapToObj(offset -> producer.send(new ProducerRecord<>(topic.name(), log + "-" + offset)))
                             .toList()
