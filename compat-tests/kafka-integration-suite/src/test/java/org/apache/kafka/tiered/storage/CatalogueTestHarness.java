@@ -3,6 +3,7 @@ package org.apache.kafka.tiered.storage;
 import dev.shelfmark.kafkasuite.SharedCatalogue;
 import java.util.Optional;
 import java.util.Properties;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.common.replica.ReplicaSelector;
 import org.apache.kafka.server.log.remote.storage.RemoteLogManagerConfig;
 import org.junit.jupiter.api.BeforeEach;
@@ -70,5 +71,9 @@ abstract class CatalogueTestHarness extends TieredStorageTestHarness {
     @Override
     protected final void overrideConsumerConfig(Properties consumerConfig) {
         test.overrideConsumerConfig(consumerConfig);
+        // Before 4.4.0, the new consumer marks a fetch as consumed before it moves its position, and its network thread
+        // may fetch the same offset again in between (KAFKA-15529). If a poll ends at the last record, it is the next
+        // poll that sets the mark.
+        consumerConfig.putIfAbsent(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, "1");
     }
 }

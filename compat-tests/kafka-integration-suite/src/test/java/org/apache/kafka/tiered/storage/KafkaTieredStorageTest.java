@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Nested;
  * Kafka's own tests of tiered storage. Each runs twice, for the classic consumer protocol and for the new one. To run only
  * one, give Maven {@code -Dtest='KafkaTieredStorageTest$DeleteTopic'}.
  *
- * <p>Several tests count the reads of the remote storage exactly, so they fail if the consumer repeats a fetch. That also
- * happens in Kafka's own build (KAFKA-17998).
+ * <p>Several tests count the reads of the remote storage exactly, so {@link CatalogueTestHarness} keeps the consumer from
+ * repeating a fetch.
  */
 final class KafkaTieredStorageTest {
 
