@@ -90,8 +90,6 @@
     <tests.timeout>10m</tests.timeout>
     <!-- After this time, a JVM with tests is killed, which also ends a test that ignores the interrupt. -->
     <tests.jvm.timeout.seconds>1800</tests.jvm.timeout.seconds>
-    <!-- A test that fails once may have found a race. Only long tests get a second try, as clusters time out on a busy machine. -->
-    <tests.reruns>0</tests.reruns>
     <!-- What tests print goes to target/surefire-reports/*-output.txt. -->
     <tests.logs.to.files>true</tests.logs.to.files>
     <!-- A language with digits of its own: stored keys and printed numbers must not depend on it. -->
@@ -903,7 +901,6 @@
             <forkedProcessTimeoutInSeconds>${tests.jvm.timeout.seconds}</forkedProcessTimeoutInSeconds>
             <forkCount>${tests.forks}</forkCount>
             <redirectTestOutputToFile>${tests.logs.to.files}</redirectTestOutputToFile>
-            <rerunFailingTestsCount>${tests.reruns}</rerunFailingTestsCount>
           </configuration>
         </plugin>
         <plugin>
@@ -1139,7 +1136,6 @@
       <properties>
         <tests.included>long-plugin</tests.included>
         <tests.excluded></tests.excluded>
-        <tests.reruns>1</tests.reruns>
         <tests.timeout>60m</tests.timeout>
         <tests.jvm.timeout.seconds>7200</tests.jvm.timeout.seconds>
         <downloads.phase>${packaging.phase}</downloads.phase>
@@ -1153,7 +1149,6 @@
       <properties>
         <tests.included>long-commands</tests.included>
         <tests.excluded></tests.excluded>
-        <tests.reruns>1</tests.reruns>
         <tests.timeout>60m</tests.timeout>
         <tests.jvm.timeout.seconds>7200</tests.jvm.timeout.seconds>
         <downloads.phase>${packaging.phase}</downloads.phase>
@@ -1167,7 +1162,6 @@
       <properties>
         <tests.included>long-kafka</tests.included>
         <tests.excluded></tests.excluded>
-        <tests.reruns>1</tests.reruns>
         <tests.timeout>60m</tests.timeout>
         <tests.jvm.timeout.seconds>7200</tests.jvm.timeout.seconds>
         <downloads.phase>${packaging.phase}</downloads.phase>

@@ -15,8 +15,6 @@
   <properties>
     <!-- junit-platform.properties runs classes at the same time. -->
     <tests.forks>1</tests.forks>
-    <!-- A contract that fails once has found a race, even if it is a long one. -->
-    <tests.reruns>0</tests.reruns>
   </properties>
 
   <dependencies>

@@ -15,8 +15,6 @@
   <properties>
     <!-- Most of these tests wait for a timeout. -->
     <tests.forks>3</tests.forks>
-    <!-- A contract that fails once has found a race, even if it is a long one. -->
-    <tests.reruns>0</tests.reruns>
   </properties>
 
   <dependencies>

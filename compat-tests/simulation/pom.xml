@@ -17,8 +17,6 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
     <tests.forks>1</tests.forks>
-    <!-- A history that fails once fails always. -->
-    <tests.reruns>0</tests.reruns>
   </properties>
 
   <dependencies>
