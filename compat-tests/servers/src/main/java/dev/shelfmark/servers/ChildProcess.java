@@ -1,6 +1,7 @@
 package dev.shelfmark.servers;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -59,8 +60,14 @@ public final class ChildProcess {
 
     /** The content of the log. Its last character may be incomplete. */
     public String output() {
-        try {
-            return new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
+        return outputAfter(0);
+    }
+
+    /** The content of the log without its first bytes. */
+    public String outputAfter(long bytes) {
+        try (InputStream in = Files.newInputStream(log)) {
+            in.skipNBytes(bytes);
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read " + log, e);
         }
