@@ -218,6 +218,8 @@ public final class Quickstart implements Callable<Integer> {
                 .directory(workspace.directory().resolve("kafka"))
                 .clusterId(clusterId)
                 .port(port)
+                // After the kill, the broker has to wait until its old session has ended.
+                .nodeConfig("broker.session.timeout.ms", "4000")
                 .catalogue(database.brokerProperties());
         TestCluster kafka = (keep ? builder.outlivingParent() : builder).start();
         cluster = kafka;

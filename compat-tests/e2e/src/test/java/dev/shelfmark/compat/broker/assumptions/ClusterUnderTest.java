@@ -83,9 +83,6 @@ public final class ClusterUnderTest implements AutoCloseable {
                 .brokerConfig(Consumers.ONE_COORDINATOR)
                 // So that the tests can find the folder of a deleted log.
                 .brokerConfig("log.segment.delete.delay.ms", "3600000")
-                // Kafka's default, because on a busy machine a shorter session would move leaders in the middle of a
-                // test.
-                .nodeConfig("broker.session.timeout.ms", "9000")
                 .startAfter(this::registerAsImported);
     }
 

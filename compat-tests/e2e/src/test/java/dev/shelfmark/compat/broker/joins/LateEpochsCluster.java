@@ -93,8 +93,7 @@ final class LateEpochsCluster implements AutoCloseable {
                 .brokers(2)
                 .brokerConfig("log.cleaner.backoff.ms", "500")
                 // So that the kill always comes before the next checkpoint.
-                .brokerConfig("log.flush.start.offset.checkpoint.interval.ms", "3600000")
-                .nodeConfig("broker.session.timeout.ms", "9000");
+                .brokerConfig("log.flush.start.offset.checkpoint.interval.ms", "3600000");
         Map<String, String> replicated = new HashMap<>(TestCluster.KAFKAS_CATALOGUE);
         replicated.put("rlmm.config.remote.log.metadata.topic.replication.factor", "2");
         return manager == Manager.KAFKA

@@ -78,7 +78,6 @@ final class StalledJoinBrokerTest {
                 .twoLogDirectories()
                 // So that a kill always comes before the next checkpoint.
                 .brokerConfig("log.flush.start.offset.checkpoint.interval.ms", "3600000")
-                .nodeConfig("broker.session.timeout.ms", "9000")
                 .catalogue(parts.catalogue().brokerProperties())
                 .startAsNew(parts.catalogue());
     }
