@@ -13,6 +13,7 @@ import dev.shelfmark.catalogue.rules.MetadataEvent;
 import dev.shelfmark.catalogue.rules.WriteOutcome;
 import dev.shelfmark.compat.dynamodb.DynamoDbBackEnd;
 import dev.shelfmark.compat.dynamodb.TableItems;
+import dev.shelfmark.compat.harness.Concurrently;
 import dev.shelfmark.compat.harness.CorruptibleHarness;
 import dev.shelfmark.compat.store.StoreContract;
 import dev.shelfmark.compat.store.TestPartition;
@@ -163,10 +164,14 @@ abstract class RepairContract extends StoreContract {
     }
 
     private String repair(int exit, String... more) {
+        return repair(key, directory.resolve("bucket"), exit, more);
+    }
+
+    private String repair(PartitionKey partition, Path bucket, int exit, String... more) {
         return run(
                 exit,
-                "repair CONFIG --yes --unknown-topics --retire orders --cluster=" + key.clusterId() + " --bucket "
-                        + directory.resolve("bucket") + String.join("", more));
+                "repair CONFIG --yes --unknown-topics --retire orders --cluster=" + partition.clusterId() + " --bucket "
+                        + bucket + String.join("", more));
     }
 
     private void close() {
@@ -271,7 +276,7 @@ abstract class RepairContract extends StoreContract {
     }
 
     /** The commits that write different kinds of items on DynamoDB. */
-    enum Commit {
+    private enum Commit {
         FIRST_OF_PARTITION,
         START_OF_UPLOAD,
         END_OF_UPLOAD,
@@ -279,8 +284,28 @@ abstract class RepairContract extends StoreContract {
         END_OF_TIERING
     }
 
-    /** For DynamoDB. Tries every part of a transaction that a restored table can have, from one item to all but one. */
-    final void repairsEveryPartOf(Commit kind) throws IOException {
+    /** A cluster of its own, whose last commit lacks some items. */
+    private record PartialCommit(Commit kind, PartitionKey key, Path bucket, List<String> reverted) {}
+
+    /**
+     * For DynamoDB. Tries every part of a transaction that a restored table can have, from one item to all but one. The
+     * repairs run side by side, because the store waits for seconds before it takes a commit for incomplete.
+     */
+    final void repairsEveryPartOfEveryCommit() throws IOException {
+        List<PartialCommit> commits = new ArrayList<>();
+        for (Commit kind : Commit.values()) {
+            commits.addAll(everyPartOf(kind));
+        }
+        Concurrently.run(commits.size(), thread -> {
+            PartialCommit commit = commits.get(thread);
+            assertThatCode(() -> assertRepaired(commit))
+                    .as("%s without %s", commit.kind(), commit.reverted())
+                    .doesNotThrowAnyException();
+        });
+    }
+
+    private List<PartialCommit> everyPartOf(Commit kind) throws IOException {
+        List<PartialCommit> commits = new ArrayList<>();
         int parts = 2;
         for (int lost = 1; lost < parts; lost++) {
             newWorld(directory);
@@ -299,26 +324,26 @@ abstract class RepairContract extends StoreContract {
                     .toList();
             reverted.forEach(name -> after.revert(name, before));
             close();
-
-            assertThatCode(() -> assertRepaired(kind))
-                    .as("without %s", reverted)
-                    .doesNotThrowAnyException();
+            commits.add(new PartialCommit(kind, key, directory.resolve("bucket"), reverted));
         }
+        return commits;
     }
 
-    private void assertRepaired(Commit kind) {
-        repair(0, " --trust-bucket");
+    private void assertRepaired(PartialCommit commit) {
+        Commit kind = commit.kind();
+        PartitionKey partition = commit.key();
+        repair(partition, commit.bucket(), 0, " --trust-bucket");
         List<Long> finished = new ArrayList<>();
         CatalogueStore restarted = open();
         new SegmentCatalogue(restarted, CatalogueSettings.defaults(), CatalogueListener.NONE, Runnable::run)
-                .list(key, row -> row.finished() ? List.of(row.startOffset()) : List.<Long>of())
+                .list(partition, row -> row.finished() ? List.of(row.startOffset()) : List.<Long>of())
                 .forEachRemaining(finished::addAll);
         assertThat(finished).isEqualTo(kind == Commit.END_OF_TIERING ? List.of() : List.of(100L));
-        assertThat(restarted.listing().partitions(key.clusterId(), new TopicPattern(TOPIC)))
+        assertThat(restarted.listing().partitions(partition.clusterId(), new TopicPattern(TOPIC)))
                 .extracting(ListedPartition::key)
-                .containsExactly(key);
+                .containsExactly(partition);
         if (kind != Commit.END_OF_TIERING) {
-            assertThat(restarted.listing().summary(key).highestOffsets()).isEqualTo(Map.of(2, 199L));
+            assertThat(restarted.listing().summary(partition).highestOffsets()).isEqualTo(Map.of(2, 199L));
         }
     }
 

@@ -52,12 +52,11 @@ final class RepairTest {
     @Tag("dynamodb")
     final class DynamoDb extends RepairContract {
 
-        @ParameterizedTest
-        @EnumSource
+        @Test
         @Tag("long-commands")
-        @Timeout(900) // On a busy machine, one kind of commit takes about five minutes.
-        void everyPartOfATransactionIsRepaired(Commit kind) throws IOException {
-            repairsEveryPartOf(kind);
+        @Timeout(900) // It runs dozens of repairs.
+        void everyPartOfATransactionIsRepaired() throws IOException {
+            repairsEveryPartOfEveryCommit();
         }
 
         @Test
