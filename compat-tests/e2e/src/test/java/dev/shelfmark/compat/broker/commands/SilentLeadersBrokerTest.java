@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -62,7 +63,7 @@ final class SilentLeadersBrokerTest {
                         // kill.
                         .brokerConfig("replica.fetch.wait.max.ms", "5000")
                         .startAsNew(catalogue)) {
-            connect(catalogue, cluster);
+            connect(catalogue.ownerSettings(), cluster);
             TieredTopic damaged = tier(cluster, TopicSpec.named("damaged", 2));
             TieredTopic stuck = tier(cluster, TopicSpec.named("stuck", 1, 2).with("min.insync.replicas", "2"));
             stuck.awaitInSync(0, Set.of(1, 2));
@@ -111,7 +112,11 @@ final class SilentLeadersBrokerTest {
                         // So that the controller keeps the suspended broker as the leader.
                         .nodeConfig("broker.session.timeout.ms", "900000")
                         .startAsNew(catalogue)) {
-            connect(catalogue, cluster);
+            // Kafka's admin client may try the suspended broker many times in a row, for five seconds each, before it has
+            // a connection to the other. About one client in twelve needs longer than the command's half a minute.
+            Map<String, String> patient = new HashMap<>(catalogue.ownerSettings());
+            patient.put("kafka.default.api.timeout.ms", "180000");
+            connect(patient, cluster);
             TieredTopic damaged = tier(cluster, TopicSpec.named("damaged", 2));
             tier(cluster, TopicSpec.named("stuck", 1).partitions(100));
             deleteObjects(damaged);
@@ -126,8 +131,8 @@ final class SilentLeadersBrokerTest {
         }
     }
 
-    private void connect(JdbcCatalogue catalogue, TestCluster cluster) {
-        ShelfmarkCommand.in(directory, catalogue.ownerSettings(), "");
+    private void connect(Map<String, String> settings, TestCluster cluster) {
+        ShelfmarkCommand.in(directory, settings, "");
         connection = " --config " + directory.resolve(ShelfmarkCommand.CONFIG) + " --bootstrap-server "
                 + cluster.bootstrapServers();
         bucket = " --bucket " + cluster.remoteTier().toAbsolutePath();
