@@ -229,13 +229,12 @@ final class LeftOutRecordsBrokerTest {
                     "deleting records");
 
             grantDescribe(topic, "User:somebody-else");
-            TwoBrokers.eventually(
-                    "the topic to be hidden",
-                    () -> assertThat(restore(cluster).output()).contains("Describe on the literal name orders"));
+            awaitVisibleTopics(cluster, "copy");
+            assertThat(restore(cluster).output()).contains("Describe on the literal name orders");
 
             grantDescribe(topic, "User:ANONYMOUS");
-            TwoBrokers.eventually(
-                    "the grant", () -> assertThat(restore(cluster).exit()).isZero());
+            awaitVisibleTopics(cluster, "copy", "orders");
+            restore(cluster).exits(0);
             assertThat(target.offsets(0).end()).isEqualTo(3);
         }
     }
@@ -245,6 +244,15 @@ final class LeftOutRecordsBrokerTest {
                 new ResourcePattern(ResourceType.TOPIC, topic.name(), PatternType.LITERAL),
                 new AccessControlEntry(principal, "*", AclOperation.DESCRIBE, AclPermissionType.ALLOW));
         Kafka.answer(topic.cluster().admin().createAcls(List.of(acl)).all(), "granting Describe");
+    }
+
+    /** A broker applies an ACL a moment after the controller has confirmed it. */
+    private static void awaitVisibleTopics(TestCluster cluster, String... names) {
+        TwoBrokers.eventually(
+                "the broker to apply the ACL",
+                () -> assertThat(Kafka.answer(cluster.admin().listTopics().names(), "listing the topics"))
+                        .filteredOn(name -> !name.startsWith("__"))
+                        .containsExactlyInAnyOrder(names));
     }
 
     private static ShelfmarkCommand.Result restore(TestCluster cluster, String... more) {
