@@ -71,6 +71,8 @@ public final class WatchedCluster implements AutoCloseable {
             String rules = Files.readString(OBSERVABILITY.resolve("prometheus-alerts.yml"))
                     // A busy broker can have a write in progress at five scrapes in a row.
                     .replace("waiting_writes[5m]", "waiting_writes[30m]")
+                    // Its window will be 30 s, and a single failed call must still leave it before the alert fires.
+                    .replaceAll("(?s)(alert: ShelfmarkCallsFail.*?for:) 5m", "$1 50m")
                     // Once shortened, these rules would fire before the first scrape of a busy machine.
                     .replaceAll("(expr: absent.*\\n +for:) \\w+", "$1 60m");
             TestCluster.Builder builder = TestCluster.builder().brokers(brokers);
