@@ -17,7 +17,10 @@ public record GuideShell(TestCluster cluster, KafkaDistribution kafka, Path dire
 
     private static final Pattern BLOCK = Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL);
 
-    /** The classes in {@code org.apache.kafka.tools} that Kafka's scripts start. */
+    /**
+     * The classes in {@code org.apache.kafka.tools} that Kafka's scripts start. The tool for groups gets the timeout of newer
+     * releases, because that of 3.9 gives up after five seconds, and exits with 0 nevertheless.
+     */
     private static final Map<String, String> SCRIPTS = Map.of(
             "kafka-topics.sh", "TopicCommand",
             "kafka-configs.sh", "ConfigCommand",
@@ -25,7 +28,7 @@ public record GuideShell(TestCluster cluster, KafkaDistribution kafka, Path dire
             "kafka-reassign-partitions.sh", "reassign.ReassignPartitionsCommand",
             "kafka-leader-election.sh", "LeaderElectionCommand",
             "kafka-console-consumer.sh", "consumer.ConsoleConsumer",
-            "kafka-consumer-groups.sh", "consumer.group.ConsumerGroupCommand",
+            "kafka-consumer-groups.sh", "consumer.group.ConsumerGroupCommand --timeout 30000",
             "kafka-delete-records.sh", "DeleteRecordsCommand");
 
     public static String page(String name) throws IOException {
