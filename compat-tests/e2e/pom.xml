@@ -16,6 +16,7 @@
   <properties>
     <!-- junit-platform.properties runs classes at the same time. -->
     <tests.forks>1</tests.forks>
+    <tests.at.once>3</tests.at.once>
     <!-- Tests only: there is nothing to install. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
@@ -184,10 +185,34 @@
           <skipIfEmpty>true</skipIfEmpty>
         </configuration>
       </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <junit.jupiter.execution.parallel.config.fixed.parallelism>${tests.at.once}</junit.jupiter.execution.parallel.config.fixed.parallelism>
+            <junit.jupiter.execution.parallel.config.fixed.max-pool-size>${tests.at.once}</junit.jupiter.execution.parallel.config.fixed.max-pool-size>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
     </plugins>
   </build>
 
   <profiles>
+    <profile>
+      <!-- LongOutageBrokerTest holds one place for a quarter of an hour, in which it only waits. -->
+      <id>long-plugin</id>
+      <properties>
+        <tests.at.once>4</tests.at.once>
+      </properties>
+    </profile>
+    <profile>
+      <!-- These tests start few brokers, and mostly wait for the next run of Kafka's periodic tasks. -->
+      <id>long-kafka</id>
+      <properties>
+        <tests.at.once>4</tests.at.once>
+      </properties>
+    </profile>
     <profile>
       <!-- bin/test-kafka runs some of this module's tests without Maven, so they are compiled although the others are not. -->
       <id>quick</id>

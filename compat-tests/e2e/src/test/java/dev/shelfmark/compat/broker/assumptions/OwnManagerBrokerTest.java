@@ -38,6 +38,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -49,6 +51,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(900)
 @ParameterizedClass(name = "{0}")
 @MethodSource("dev.shelfmark.compat.broker.assumptions.KafkaVersionsBrokerTest#kafkas")
+@Execution(ExecutionMode.CONCURRENT)
 final class OwnManagerBrokerTest {
     private static final int RECORDS = 200;
 
