@@ -1,6 +1,7 @@
 package org.apache.kafka.tiered.storage;
 
 import dev.shelfmark.kafkasuite.SharedCatalogue;
+import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -66,7 +67,11 @@ abstract class CatalogueTestHarness extends TieredStorageTestHarness {
     @Override
     protected final void writeTestSpecifications(TieredStorageTestBuilder builder) {
         test.writeTestSpecifications(builder);
+        addSteps(builder.complete());
     }
+
+    /** Lets a subclass insert steps of its own among those of Kafka's test. */
+    void addSteps(List<TieredStorageTestAction> steps) {}
 
     @Override
     protected final void overrideConsumerConfig(Properties consumerConfig) {

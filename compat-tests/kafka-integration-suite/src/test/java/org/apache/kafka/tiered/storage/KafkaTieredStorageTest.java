@@ -1,5 +1,9 @@
 package org.apache.kafka.tiered.storage;
 
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.tiered.storage.actions.StartBrokerAction;
 import org.apache.kafka.tiered.storage.integration.AlterLogDirTest;
 import org.apache.kafka.tiered.storage.integration.DeleteSegmentsByRetentionSizeTest;
 import org.apache.kafka.tiered.storage.integration.DeleteSegmentsByRetentionTimeTest;
@@ -80,6 +84,19 @@ final class KafkaTieredStorageTest {
     final class FetchFromLeaderWithCorruptedCheckpoint extends CatalogueTestHarness {
         FetchFromLeaderWithCorruptedCheckpoint() {
             super(new FetchFromLeaderWithCorruptedCheckpointTest());
+        }
+
+        /**
+         * The test restarts a follower, and gives it five seconds to drop the segments that are tiered next. That is shorter
+         * than the time that the plugin leaves it to truncate, so the test's last records wait for the follower's first answer.
+         */
+        @Override
+        void addSteps(List<TieredStorageTestAction> steps) {
+            int lastStart = IntStream.range(0, steps.size())
+                    .filter(step -> steps.get(step) instanceof StartBrokerAction)
+                    .max()
+                    .orElseThrow();
+            steps.add(lastStart + 1, new AwaitTieredOffsets(this, new TopicPartition("topicA", 0)));
         }
     }
 
