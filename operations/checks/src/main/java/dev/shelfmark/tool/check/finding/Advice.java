@@ -15,6 +15,10 @@ public enum Advice {
     public static final String WATCH_THE_DISKS =
             "Watch the brokers' disks, because local.retention.bytes follows retention.bytes by default.";
 
+    /** Kafka never lowers a running replica's highest tiered offset, whichever manager has told it that offset. */
+    static final String RESTART_THE_FOLLOWERS = "After an unclean election, restart the brokers of the partition's"
+            + " followers once those are in sync again, or they may delete new records that are not tiered yet.";
+
     private static final String LIST =
             " Run 'shelfmark segments --layout aiven --prefix PREFIX' with your key.prefix to see the object keys.";
 
@@ -70,8 +74,8 @@ public enum Advice {
                         + LIST;
             case OUTSIDE_LOG ->
                 "If these brokers are a clone of another cluster, the segment belongs to the original,"
-                        + " and the clone needs its own bucket or prefix. If disks were lost, restore the newest ones if"
-                        + " you can. Keep the objects, because they may be the only copy of their records.";
+                        + " and the clone needs its own bucket or prefix. " + RESTART_THE_FOLLOWERS
+                        + " If disks were lost, restore the newest ones if you can. Keep the objects, because they may be the only copy of their records.";
             case ONLY_LOCAL ->
                 "Set the topic's local.retention.ms and local.retention.bytes to -2 immediately, and"
                         + " avoid leader changes. Then copy the records to another topic.";

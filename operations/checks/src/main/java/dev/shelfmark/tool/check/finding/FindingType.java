@@ -84,7 +84,8 @@ public enum FindingType {
                     + " after an unclean leader election, or when the brokers' disks are lost or restored from a snapshot.",
             "First " + ClusterIdentity.CHECK_FIRST
                     + ". If these brokers are a clone, the segment belongs to the original, and the clone needs"
-                    + " its own database and bucket. If disks were lost, restore the newest ones if you can. Otherwise, save"
+                    + " its own database and bucket. " + Advice.RESTART_THE_FOLLOWERS
+                    + " If disks were lost, restore the newest ones if you can. Otherwise, save"
                     + " the objects elsewhere if you need their records, and then retire the row and delete the objects."),
     ONLY_LOCAL(
             "Brokers consider some offsets to be tiered, although no readable segment contains them."

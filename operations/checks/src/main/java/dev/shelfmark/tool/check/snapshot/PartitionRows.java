@@ -68,7 +68,7 @@ public record PartitionRows(
     private static Map<UUID, SegmentRecord> inOrder(Collection<SegmentRecord> segments) {
         Map<UUID, SegmentRecord> rows = new LinkedHashMap<>();
         segments.stream()
-                .filter(row -> !standsForGap(row))
+                .filter(row -> !row.standsForGap())
                 .sorted(Comparator.comparing((SegmentRecord row) -> !row.state().live())
                         .thenComparingLong(SegmentRecord::startOffset)
                         .thenComparing(SegmentRecord::segmentId, SegmentIdOrder::compare))
@@ -77,11 +77,7 @@ public record PartitionRows(
     }
 
     private static List<SegmentRecord> ofGaps(Collection<SegmentRecord> rows) {
-        return rows.stream().filter(PartitionRows::standsForGap).toList();
-    }
-
-    private static boolean standsForGap(SegmentRecord row) {
-        return !row.state().live() && Actor.isOfGap(row.brokerId());
+        return rows.stream().filter(SegmentRecord::standsForGap).toList();
     }
 
     private static Map<SegmentState, List<SegmentRecord>> groupByState(Collection<SegmentRecord> rows) {

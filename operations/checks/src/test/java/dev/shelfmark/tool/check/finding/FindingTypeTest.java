@@ -52,6 +52,13 @@ final class FindingTypeTest {
     }
 
     @Test
+    void abandonedSegmentsAdviseTheFollowersRestartWithEitherManager() {
+        assertThat(Advice.values())
+                .allSatisfy(advice -> assertThat(advice.nextStep(FindingType.OUTSIDE_LOG))
+                        .contains("restart the brokers of the partition's followers"));
+    }
+
+    @Test
     void documentedKindsMatchTheCode() throws IOException {
         StringBuilder table = new StringBuilder(
                 "| kind | severity | alert | what it means | what to do | command |\n|---|---|---|---|---|---|\n");

@@ -17,7 +17,7 @@ public final class Actor {
     public static final int GIVEN_UP_GAP = SegmentRecord.GIVEN_UP_GAP;
 
     /** Marks such a row once some of its records can be read again, or all have left the log. The row is then purged. */
-    public static final int ENDED_GAP = -5;
+    public static final int ENDED_GAP = SegmentRecord.ENDED_GAP;
 
     private Actor() {}
 
