@@ -157,7 +157,8 @@ final class Operator {
             Result repair = insistOn("repair --yes --wait 0s --compare" + options);
             judge.requireKept(toKeep);
             boolean hasSucceeded = repair.exit() == 0;
-            hasRepaired |= hasSucceeded && repair.values("result").contains("repaired");
+            String done = options.contains(WITH_EARLIER_LOG) ? "given up" : "repaired";
+            hasRepaired |= hasSucceeded && repair.values("result").contains(done);
             Sets.difference(markedForDeletion(), doomedAnyway).forEach(upload -> cluster.delete(upload, FILES));
             if (hasSucceeded && !cluster.isTiered()) {
                 // The worst order, because the leader's disk is then the only copy of the records.
