@@ -1,12 +1,14 @@
 package dev.shelfmark.tool.repair;
 
 import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.Lists;
 import com.google.common.collect.RangeSet;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Table;
 import com.google.common.collect.TreeRangeSet;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.PartitionKey;
+import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.check.CheckSession;
 import dev.shelfmark.tool.check.finding.CheckSummary.Unexamined;
 import dev.shelfmark.tool.check.finding.CheckedPartition;
@@ -17,24 +19,29 @@ import dev.shelfmark.tool.check.run.CheckScope;
 import dev.shelfmark.tool.check.run.ConsistencyChecker;
 import dev.shelfmark.tool.check.snapshot.CatalogueMode;
 import dev.shelfmark.tool.support.cluster.Statuses;
+import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.groups.GroupAdvice;
 import dev.shelfmark.tool.support.groups.GroupGuard;
 import dev.shelfmark.tool.support.groups.LostRange;
 import dev.shelfmark.tool.support.groups.SkipOption;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.log.CatalogueGaps;
+import dev.shelfmark.tool.support.log.EarlierLog;
 import dev.shelfmark.tool.support.log.Gap;
 import dev.shelfmark.tool.support.log.Gap.Position;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,6 +77,9 @@ final class LostOffsets {
     /** The lost segments that the examination has found and the repair has not retired, by partition and finding. */
     private final Table<PartitionKey, Object, Finding> toRetire = HashBasedTable.create();
 
+    /** The earlier logs that the repair does not retire, in the partitions whose new log begins with a gap. */
+    private final Map<TopicIdPartition, List<SegmentRecord>> earlierLogs = new HashMap<>();
+
     LostOffsets(CheckSession session, ConsistencyChecker checker, RepairPolicy policy, SkipOption option) {
         this.session = session;
         this.checker = checker;
@@ -81,13 +91,59 @@ final class LostOffsets {
     /** Finds what the repair would give up, and has the leaders confirm it. Call this first. */
     void examine(List<CheckScope> scopes) {
         for (CheckScope scope : scopes) {
-            for (GivenUp givenUp : find(scope)) {
+            List<GivenUp> found = find(scope);
+            for (GivenUp givenUp : found) {
                 if (isConfirmed(givenUp)) {
+                    requireEarlierLogToSurvive(givenUp, found);
                     (scope.mode() == CatalogueMode.IN_USE && !isPaused(givenUp.gap()) ? inUse : paused)
                             .add(givenUp.gap());
                 }
             }
         }
+    }
+
+    /** A gap on the leader's disk is not given up yet, so it counts only if this run retires its row. */
+    private void requireEarlierLogToSurvive(GivenUp givenUp, List<GivenUp> all) {
+        Gap gap = givenUp.gap();
+        if (policy.acceptsDataLoss() || (gap.position() == Position.ON_DISK && !givenUp.hasRow())) {
+            return;
+        }
+        lossOfEarlierLog(gap, Lists.transform(all, GivenUp::gap)).ifPresent(loss -> {
+            throw CommandException.refused("nothing was changed, because giving up " + gap + " would also give up "
+                            + loss + ". The next leader would move the log's start past the gap, and Kafka would"
+                            + " then delete every segment that ends before that start")
+                    .withSteps(List.of(
+                            "If you need the earlier log's records, first save them with 'shelfmark restore topic' ("
+                                    + EarlierLog.GUIDE + ").",
+                            "Then add --include EARLIER_LOG, which gives up the whole earlier log of each selected"
+                                    + " partition of the topics in --retire."));
+        });
+    }
+
+    /**
+     * Describes the segments of an earlier log that Kafka deletes once the log's start has moved past a gap.
+     *
+     * @param all may have the rest of the same hole, which is a gap of its own if it is on the leader's disk
+     */
+    private Optional<String> lossOfEarlierLog(Gap gap, List<Gap> all) {
+        List<SegmentRecord> earlierLog = earlierLogs.get(gap.partition());
+        if (earlierLog == null || !gap.beginsLog()) {
+            return Optional.empty();
+        }
+        long nextStart = all.stream()
+                .filter(rest -> rest.partition().equals(gap.partition()) && rest.start() == gap.end())
+                .mapToLong(Gap::end)
+                .findAny()
+                .orElse(gap.end());
+        List<SegmentRecord> passed =
+                earlierLog.stream().filter(row -> row.endOffset() < nextStart).toList();
+        if (passed.isEmpty()) {
+            return Optional.empty();
+        }
+        long first = passed.stream().mapToLong(SegmentRecord::startOffset).min().orElseThrow();
+        long last = passed.stream().mapToLong(SegmentRecord::endOffset).max().orElseThrow();
+        return Optional.of(
+                EarlierLog.describeSize(passed) + " of the earlier log (offsets " + first + " to " + last + ")");
     }
 
     /** Says what would be given up, and fails if a group would skip intact records. */
@@ -187,6 +243,10 @@ final class LostOffsets {
                 session.print(verb + "offsets " + gap.start() + " to " + gap.last() + " of "
                         + gap.partition().topicPartition() + atAnEnd);
             }
+            lossOfEarlierLog(gap, gaps)
+                    .ifPresent(loss -> session.print(
+                            verb + loss + " of " + gap.partition().topicPartition()
+                                    + ", which Kafka deletes once the next leader has moved the log's start past the gap"));
         }
     }
 
@@ -217,11 +277,27 @@ final class LostOffsets {
             RangeSet<Long> ofRetired = offsets(retired, all -> true);
             boolean hasLeader =
                     partition.omissions().stream().noneMatch(omission -> omission.what() == Unexamined.PARTITIONS);
-            for (Finding gap : hasLeader ? givenUp(findings, ofRetired) : List.<Finding>of()) {
-                gaps.add(new GivenUp(Objects.requireNonNull(gap.gap()), ofRetired.intersects(gap.offsets())));
+            for (Finding finding : hasLeader ? givenUp(findings, ofRetired) : List.<Finding>of()) {
+                Gap gap = Objects.requireNonNull(finding.gap());
+                gaps.add(new GivenUp(gap, ofRetired.intersects(gap.offsets())));
+                if (gap.beginsLog()) {
+                    earlierLogs.put(gap.partition(), keptOfEarlierLog(findings));
+                }
             }
         });
         return guard == null ? List.of() : gaps;
+    }
+
+    private List<SegmentRecord> keptOfEarlierLog(List<Finding> findings) {
+        return findings.stream()
+                .filter(finding -> finding.cause() == FindingCause.EARLIER_LOG && policy.keeps(finding))
+                .map(LostOffsets::rowOf)
+                .toList();
+    }
+
+    /** Returns the row of a finding whose action is to retire it. */
+    private static SegmentRecord rowOf(Finding finding) {
+        return Objects.requireNonNull(((Finding.PutRow) Objects.requireNonNull(finding.action())).before());
     }
 
     /** Without the leader's offsets, a lost segment at either end of the log would not even show as a gap. */

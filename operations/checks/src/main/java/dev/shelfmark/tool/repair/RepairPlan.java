@@ -164,7 +164,8 @@ record RepairPlan(
             } else if (finding.cause() == FindingCause.EXPIRED_ROW) {
                 topicsWithExpiredRows.add(finding.place().key().topicId());
             } else if (finding.cause() == FindingCause.EARLIER_LOG) {
-                unfinished.add("the earlier log of " + topic + " is kept. Bring its records back if you need them ("
+                unfinished.add("the segments of the earlier log of " + topic + " stay only until the new log's start"
+                        + " has passed them. Bring that log's records back if you need them ("
                         + EarlierLog.GUIDE + "), and only then give it up with 'shelfmark repair --retire "
                         + Shell.quote(topic) + " --include EARLIER_LOG'");
             } else if (policy.needsRetireOption(finding)) {

@@ -305,6 +305,58 @@ final class EarlierLogTest extends TieredCluster {
     }
 
     @ParameterizedTest
+    @EnumSource
+    void theNewLogsFirstSegmentsAreGivenUpOnlyTogetherWithIt(Paused paused) throws IOException {
+        tier(2, 0, 900);
+        List<SegmentRecord> current = startAgain(0, 400);
+        loseObjects(current.get(0));
+        loseObjects(current.get(1));
+        makeTheRepairPause(paused);
+
+        for (String confirmation : List.of("", " --yes")) {
+            Result refusal = repair(" --retire orders" + confirmation).exits(1);
+
+            assertThat(rows()).allMatch(SegmentRecord::finished);
+            assertThat(words(refusal))
+                    .containsSubsequence(
+                            "orders-7 (offsets 0 to 199)",
+                            "200 offsets in 2 segments of the earlier log (offsets 0 to 199)",
+                            "shelfmark restore topic",
+                            "add --include EARLIER_LOG");
+        }
+
+        // A recovery resumes beside a gap only if that loss is accepted, with or without an earlier log.
+        String options = GIVE_UP + " --yes" + (paused == Paused.NOTHING ? "" : LOSE);
+        assertThat(repair(options).exits(0).err())
+                .contains("gave up offsets 0 to 199", "gave up the earlier log of orders-7 (900 offsets");
+    }
+
+    @Test
+    void aFirstSegmentBelowAllItsSegmentsIsGivenUpByItself() throws IOException {
+        List<SegmentRecord> earlier = tier(2, 100, 900);
+        loseObjects(startAgain(0, 400).get(0));
+
+        assertThat(repair(" --retire orders --yes").err().lines().filter(line -> line.startsWith("gave up")))
+                .singleElement()
+                .asString()
+                .startsWith("gave up offsets 0 to 99 of orders-7");
+        assertThat(earlier).allMatch(row -> state(row) == COPY_SEGMENT_FINISHED);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anAcceptedLossOfTheFirstSegmentNamesWhatGoesWithIt(Paused paused) throws IOException {
+        tier(2, 0, 900);
+        loseObjects(startAgain(0, 400).get(0));
+        makeTheRepairPause(paused);
+        String part = "100 offsets in 1 segment of the earlier log (offsets 0 to 99) of orders-7";
+
+        assertThat(words(repair(" --retire orders" + LOSE))).contains("would give up " + part);
+        assertThat(words(repair(" --retire orders --yes" + LOSE)))
+                .contains("gave up " + part, "stay only until the new log's start has passed them");
+    }
+
+    @ParameterizedTest
     @EnumSource(names = {"THE_PARTITION", "THE_CLUSTER"})
     void aRecoveryGivesItUpOnlyOnRequest(Paused paused) {
         tier(2, 0, 300);

@@ -97,6 +97,15 @@ final class Judge {
         requireNo("segments of an earlier log that were retired unasked", Sets.difference(earlierLog, earlierLog()));
     }
 
+    /** Requires that a gap was given up without these segments, which Kafka deletes once the log's start is past it. */
+    void requireKeptBeside(int first, int last, Set<Upload> earlierLog) {
+        requireNo(
+                "segments of an earlier log that go unannounced with the log's first offsets",
+                earlierLog.stream()
+                        .filter(upload -> first == log.start && upload.segment.endOffset() <= last)
+                        .toList());
+    }
+
     /**
      * Retention is about to delete a missing record at the start of the log anyway if it has expired. The other exception
      * is in docs/reference/limits.md: a deletion that finishes after tiering is on again leaves the same row as retention.

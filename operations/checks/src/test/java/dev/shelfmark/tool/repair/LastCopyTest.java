@@ -290,6 +290,21 @@ final class LastCopyTest {
         assertThat(cluster.catalogue.state()).isEqualTo(ClusterState.READY);
     }
 
+    @Test
+    void aLogThatHasStartedAgainLosesItsFirstSegment() {
+        produceAndUpload(0, 4);
+        produceAndUpload(5, 19);
+        cluster.emptyDisks();
+        Upload first = produceAndUpload(0, 9);
+        produceAndUpload(10, 19);
+        cluster.applyLocalRetention();
+        cluster.loseObjects(first, ModelBucket.FILES);
+
+        followAdviceNextDay();
+
+        assertThat(first.records).allMatch(operator::hasGivenUp);
+    }
+
     private Upload produceAndUpload(int first, int last) {
         cluster.produce(last + 1 - cluster.log.end());
         return cluster.upload(first, last);

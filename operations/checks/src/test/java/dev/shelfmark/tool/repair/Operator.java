@@ -36,6 +36,7 @@ final class Operator {
     private static final Pattern ADVISED_OPTION =
             Pattern.compile("--(retire " + TOPIC + "|accept-data-loss " + Shell.CLUSTER + ")");
     private static final Pattern GIVEN_UP = Pattern.compile("gave up offsets (\\d+) to (\\d+)");
+    private static final Pattern GIVEN_UP_OF_EARLIER_LOG = Pattern.compile("gave up .* of the earlier log");
 
     private final ModelCluster cluster;
     private final Judge judge;
@@ -171,10 +172,16 @@ final class Operator {
 
     /** Repeats a command that fails, for as long as it names another option to add. */
     private Result insistOn(String command) {
+        Set<Upload> earlierLog = judge.earlierLog();
         Result result = run(command);
-        GIVEN_UP.matcher(result.err())
-                .results()
-                .forEach(gap -> judge.noteGivenUp(Integer.parseInt(gap.group(1)), Integer.parseInt(gap.group(2))));
+        boolean mayLoseSome = command.contains(WITH_EARLIER_LOG)
+                || GIVEN_UP_OF_EARLIER_LOG.matcher(result.err()).find();
+        GIVEN_UP.matcher(result.err()).results().forEach(gap -> {
+            int first = Integer.parseInt(gap.group(1));
+            int last = Integer.parseInt(gap.group(2));
+            judge.noteGivenUp(first, last);
+            judge.requireKeptBeside(first, last, mayLoseSome ? Set.of() : earlierLog);
+        });
         return ADVISED_OPTION
                 .matcher(result.err())
                 .results()
