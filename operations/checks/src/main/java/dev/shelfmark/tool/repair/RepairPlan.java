@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param reasonToRecover the first finding that can only be repaired while its partition is locked or tiered storage is
  *     paused, or null
  * @param topicsToRetire the topics with rows that will only be repaired with {@code --retire}
+ * @param topicsWithEarlierLog the topics with an earlier log that the repair does not retire
  * @param topicsWithExpiredRows the ids of the topics with rows that are left to the brokers' retention
  * @param unfinished a line for each thing that the operator still has to do, although tiered storage may resume
  * @param losses the causes of data loss that remain after the repair
@@ -41,6 +42,7 @@ record RepairPlan(
         CheckSummary summary,
         @Nullable Finding reasonToRecover,
         List<String> topicsToRetire,
+        List<String> topicsWithEarlierLog,
         Set<UUID> topicsWithExpiredRows,
         List<String> unfinished,
         List<FindingCause> losses,
@@ -74,15 +76,23 @@ record RepairPlan(
         return losses.contains(FindingCause.EARLIER_LOG) && !policy.acceptsDataLoss();
     }
 
+    /** Returns the two options with which a recovery goes on in spite of an earlier log, without a full stop. */
+    String waysPastEarlierLog(String clusterId) {
+        return "If the brokers have lost their disks, or an unclean election has abandoned these records, add"
+                + " --accept-data-loss " + clusterId + ", which keeps the earlier log. Read the plan before you add --yes,"
+                + " because that option also gives up every gap of every selected topic, and a gap at the start of a"
+                + " log costs the earlier log's segments that end within that gap. If you do not need the earlier log,"
+                + " add --retire "
+                + Shell.quote(String.join(",", topicsWithEarlierLog)) + " --include EARLIER_LOG instead ("
+                + EarlierLog.GUIDE + ")";
+    }
+
     /** Explains why tiered storage must remain paused after the repair, or returns empty if it may resume. */
     Optional<String> reasonToStayPaused(ConsistencyChecker checker) {
         String omissions = String.join("; ", summary.warnings());
         if (hasUnacceptedEarlierLog()) {
-            return Optional.of(
-                    "the brokers' logs have started again, so they lack records that the catalogue has. First "
-                            + ClusterIdentity.CHECK_FIRST
-                            + ". If the brokers have lost their disks, add --accept-data-loss "
-                            + checker.clusterId() + ", which keeps the earlier log (" + EarlierLog.GUIDE + ")");
+            return Optional.of("the catalogue has an earlier log, whose records the brokers' logs lack. First "
+                    + ClusterIdentity.CHECK_FIRST + ". " + waysPastEarlierLog(checker.clusterId()));
         }
         if (hasUnreadableRows()) {
             return Optional.of(
@@ -127,6 +137,7 @@ record RepairPlan(
 
         private final RepairPolicy policy;
         private final Set<String> topicsToRetire = new TreeSet<>();
+        private final Set<String> topicsWithEarlierLog = new TreeSet<>();
         private final Set<UUID> topicsWithExpiredRows = new HashSet<>();
         private final Set<String> unfinished = new TreeSet<>();
         private final Set<FindingCause> losses = EnumSet.noneOf(FindingCause.class);
@@ -164,6 +175,7 @@ record RepairPlan(
             } else if (finding.cause() == FindingCause.EXPIRED_ROW) {
                 topicsWithExpiredRows.add(finding.place().key().topicId());
             } else if (finding.cause() == FindingCause.EARLIER_LOG) {
+                topicsWithEarlierLog.add(topic);
                 unfinished.add("the segments of the earlier log of " + topic + " stay only until the new log's start"
                         + " has passed them. Bring that log's records back if you need them ("
                         + EarlierLog.GUIDE + "), and only then give it up with 'shelfmark repair --retire "
@@ -211,6 +223,7 @@ record RepairPlan(
                     summary,
                     reasonToRecover,
                     List.copyOf(topicsToRetire),
+                    List.copyOf(topicsWithEarlierLog),
                     Set.copyOf(topicsWithExpiredRows),
                     List.copyOf(unfinished),
                     List.copyOf(losses),

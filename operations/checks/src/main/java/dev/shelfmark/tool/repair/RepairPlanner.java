@@ -112,8 +112,7 @@ final class RepairPlanner {
                     : Shell.quote(String.join(",", plan.topicsToRetire()));
             String wayOn = plan.hasUnreadableRows()
                     ? "If the missing objects are lost for good, add --retire " + topics
-                    : "If the brokers have lost their disks, add --accept-data-loss " + checker.clusterId()
-                            + ", which keeps the earlier log";
+                    : plan.waysPastEarlierLog(checker.clusterId());
             new WrongBucketCheck(checker, index, CatalogueMode.IN_USE)
                     .require(". It also has segments without a row, which a running clone of the cluster may have"
                             + " uploaded, so nothing was changed. " + wayOn);

@@ -270,7 +270,8 @@ final class EarlierLogTest extends TieredCluster {
         shell.now = Shell.NOW.plusSeconds(1);
 
         assertThat(words(repair(options).exits(1)))
-                .contains("segments without a row", "add" + LOSE + ", which keeps the earlier log");
+                .contains("segments without a row", "add" + LOSE + ", which keeps the earlier log")
+                .contains("unclean election", "every gap of every selected topic", "add" + GIVE_UP);
 
         assertThat(repair(options + LOSE).err()).contains("verified 1 partition");
         assertThat(earlier).allMatch(row -> state(row) == COPY_SEGMENT_FINISHED);
@@ -363,7 +364,8 @@ final class EarlierLogTest extends TieredCluster {
         startAgain(0, 100);
         makeTheRepairPause(paused);
 
-        repair(" --retire orders --yes").exits(1);
+        assertThat(words(repair(" --retire orders --yes").exits(1)))
+                .contains("lost their disks", "unclean election", "every gap of every selected topic", "add" + GIVE_UP);
         assertThat(rows()).allMatch(SegmentRecord::finished);
 
         assertThat(repair(GIVE_UP + " --yes").exits(0).err())
