@@ -198,7 +198,10 @@ final class LostOffsets {
 
     /** A segment keeps its row if its objects have returned since the examination, and then leaves no gap. */
     private Stream<Gap> asRepaired(Gap examined) {
-        return examined.without(offsets(toRetire.row(keyOf(examined)).values(), all -> true)).stream();
+        List<SegmentRecord> kept = toRetire.row(keyOf(examined)).values().stream()
+                .map(LostOffsets::rowOf)
+                .toList();
+        return examined.without(kept).stream();
     }
 
     /** Records what was given up, looks at the groups again, and returns whether all are still safe. */

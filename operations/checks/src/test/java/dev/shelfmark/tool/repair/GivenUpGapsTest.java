@@ -152,6 +152,30 @@ final class GivenUpGapsTest extends TieredCluster {
     }
 
     @Test
+    void aCutSegmentThatReturnsFillsOnlyWhatTheLogHasOfIt() {
+        whole(lost);
+        SegmentRecord cut = row(segment(400, 499));
+        row(inEpoch3(450, 499));
+        whole(inEpoch3(500, 599));
+        shell.brokers.epochEnds.put(2, 450L);
+        localStart(600);
+        returnDuringTheRepair(cut);
+
+        Result repair = repair(RETIRE);
+
+        assertThat(recorded()).containsExactly("450-499 in [3] after 0 days");
+        assertThat(repair.err()).contains("gave up offsets 450 to 499 of orders-7\n");
+    }
+
+    private static SegmentRecord inEpoch3(long start, long end) {
+        return SegmentRecord.builder(UUID.randomUUID(), start, end, LeaderEpochs.of(3, start))
+                .state(COPY_SEGMENT_FINISHED)
+                .sizeInBytes(100)
+                .eventTimestampMs(MONTH_AGO.plusSeconds(start).toEpochMilli())
+                .build();
+    }
+
+    @Test
     void aRetiredSecondCopyExcusesNoLoss() {
         row(in(DELETE_SEGMENT_FINISHED, lost).toBuilder()
                 .brokerId(Actor.REPAIR)

@@ -2,6 +2,8 @@ package dev.shelfmark.tool.support.log;
 
 import com.google.common.collect.Range;
 import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
+import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.tool.support.console.Formats;
 import java.util.List;
 import java.util.Map;
@@ -78,8 +80,10 @@ public record Gap(
         return part(start, Math.min(end, logEnd), beginsLog);
     }
 
-    /** Returns what is left of the gap if segments hold these offsets after all. */
-    public List<Gap> without(RangeSet<Long> held) {
+    /** Returns what is left of the gap if these segments can be read after all. */
+    public List<Gap> without(List<SegmentRecord> segments) {
+        RangeSet<Long> held = TreeRangeSet.create();
+        segments.forEach(segment -> segment.epochRanges().forEach(range -> held.addAll(filledBy(segment, range))));
         return held.complement().subRangeSet(offsets()).asRanges().stream()
                 .map(rest -> new Gap(
                         partition,
@@ -89,6 +93,20 @@ public record Gap(
                         rest.upperEndpoint() < end && position != Position.ON_DISK ? Position.BEFORE_SEGMENT : position,
                         beginsLog && rest.lowerEndpoint() == start))
                 .toList();
+    }
+
+    /** A segment that an unclean election has cut fills none of the offsets that the log has in another epoch. */
+    private RangeSet<Long> filledBy(SegmentRecord segment, SegmentRecord.EpochRange range) {
+        RangeSet<Long> filled = TreeRangeSet.create();
+        long first = LeaderLog.firstOffsetOf(segment, range);
+        filled.add(Range.closedOpen(first, Math.max(first, range.endExclusive())));
+        epochs.forEach((epoch, from) -> {
+            Map.Entry<Integer, Long> next = epochs.higherEntry(epoch);
+            if (epoch != range.epoch()) {
+                filled.remove(Range.closedOpen(from, next == null ? end : next.getValue()));
+            }
+        });
+        return filled;
     }
 
     /** Whether the other gap has all of this one's offsets. */
