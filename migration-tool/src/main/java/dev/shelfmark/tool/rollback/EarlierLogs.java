@@ -3,6 +3,7 @@ package dev.shelfmark.tool.rollback;
 import dev.shelfmark.kafka.KafkaMapping;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.admin.CatalogueListing;
+import dev.shelfmark.store.cluster.ClusterState;
 import dev.shelfmark.tool.migrate.run.Migration;
 import dev.shelfmark.tool.migrate.shared.Obstacle;
 import dev.shelfmark.tool.migrate.shared.Obstacles;
@@ -59,11 +60,19 @@ final class EarlierLogs {
         if (found.isEmpty()) {
             return Optional.empty();
         }
+        boolean isTopicInUse = run.state()
+                .stored()
+                .filter(state -> state == ClusterState.BRIDGED || state == ClusterState.IMPORTING)
+                .isPresent();
+        String first = isTopicInUse
+                ? "First run 'shelfmark migrate', because the next steps need the catalogue to be the source of truth. "
+                : "";
         return Optional.of(Obstacle.error(
                 Obstacle.Kind.EARLIER_LOG,
                 "without the plugin, Kafka would at once delete the earlier log of " + Obstacles.some(found)
                         + ", which holds records from before a loss of disks or an unclean election",
-                "Bring those records back first if you need them (" + EarlierLog.GUIDE
-                        + "), and then give them up with 'shelfmark repair --retire TOPIC --include EARLIER_LOG'"));
+                first + "Bring those records back if you need them (" + EarlierLog.GUIDE
+                        + "), give them up with 'shelfmark repair --retire TOPIC --include EARLIER_LOG', and then"
+                        + " roll back again"));
     }
 }

@@ -625,6 +625,15 @@ class RollbackLossesTest extends MigratedOrders {
         assertThat(again.nextSteps()).isEmpty();
         assertThat(again.err()).contains("would at once delete the earlier log of orders-0");
         assertThat(lastLine(rollback(EMERGENCY).exits(0))).contains("remove the plugin");
+
+        String repair = "repair --retire orders --include EARLIER_LOG --yes --bootstrap-server broker:9092";
+        assertThat(shell.runConfigured(repair).exits(1).err()).contains("its rows cannot be changed");
+        assertThat(again.err().replaceAll("\\s+", " "))
+                .containsSubsequence("'shelfmark migrate'", "'shelfmark repair --retire TOPIC --include EARLIER_LOG'");
+        migrate().exits(0);
+        assertThat(shell.runConfigured(repair).err()).contains("gave up the earlier log of orders-0");
+        rollback().exits(0);
+        assertThat(lastLine(rollback().exits(0))).contains("remove the plugin");
     }
 
     @Test
