@@ -23,12 +23,17 @@ import org.jspecify.annotations.Nullable;
  * the loss of its disks.
  *
  * @param slices the whole tiered log, because a deleted record's transaction may end in a live segment
+ * @param start the first offset of the log, even if its first segments have been left out of the slices
  * @param end the first offset that the brokers still serve, or {@code Long.MAX_VALUE} if they serve none of this log
  * @param abandoned the segments with records that the brokers no longer serve, but that we cannot copy either, because
  *     the log has been truncated since and has given their offsets to other records
  */
 record DeletedLog(
-        ListedPartition partition, List<ReconstructedLog.Slice> slices, long end, List<SegmentRecord> abandoned) {
+        ListedPartition partition,
+        List<ReconstructedLog.Slice> slices,
+        long start,
+        long end,
+        List<SegmentRecord> abandoned) {
 
     /**
      * Reconstructs one log from its rows.
@@ -49,7 +54,9 @@ record DeletedLog(
                 .filter(row -> !row.finished() || row.endOffset() < end)
                 .filter(row -> !lineage.endsInLog(row) || (served != null && isDisplaced(row, served)))
                 .toList();
-        return new DeletedLog(partition, lineage.slices(), end, abandoned);
+        List<ReconstructedLog.Slice> slices = lineage.slices();
+        long start = slices.isEmpty() ? 0 : slices.get(0).offsets().start();
+        return new DeletedLog(partition, slices, start, end, abandoned);
     }
 
     /**
@@ -99,14 +106,19 @@ record DeletedLog(
                 slices.stream()
                         .filter(slice -> !segments.contains(slice.segment()))
                         .toList(),
+                start,
                 end,
                 abandoned);
     }
 
     /** Opens a reader for the committed records between offset {@code from} and {@link #end}. */
     TieredLogReader open(RemoteStorage storage, long from, Runnable beforeEachBatch) {
-        return new TieredLogReader(
+        TieredLogReader reader = new TieredLogReader(
                 storage, partition, slices, RecordSelection.committed(new OffsetRange(from, end)), beforeEachBatch);
+        if (!slices.isEmpty() && Math.max(from, start) < slices.get(0).offsets().start()) {
+            reader.beginAfterGap();
+        }
+        return reader;
     }
 
     /** Whether brokers still serve the log, so that they may upload more of it. */

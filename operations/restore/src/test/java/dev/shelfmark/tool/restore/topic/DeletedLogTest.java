@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.shelfmark.store.PartitionDeletion;
 import dev.shelfmark.store.SegmentRecord;
 import dev.shelfmark.store.admin.ListedPartition;
+import dev.shelfmark.tool.storage.reader.OffsetRange;
 import dev.shelfmark.tool.storage.reader.RemoteStorage;
 import dev.shelfmark.tool.storage.reader.StoragePlugin;
 import dev.shelfmark.tool.storage.reader.TieredLogReader;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
@@ -56,17 +58,39 @@ class DeletedLogTest {
         assertThat(copiedFrom(0, null)).containsExactly(6L);
     }
 
+    @Test
+    void aTransactionMayHaveBegunInAMissingFirstSegment() throws IOException {
+        SegmentRecord first = orders.transactional(9, 0).upload();
+        SegmentRecord second = orders.transactional(9, 1).commit(9).upload();
+        DeletedLog skipping = logOf(List.of(first, second), null).without(Set.of(first));
+
+        assertThat(read(skipping, 0).afterGaps()).containsExactly(new OffsetRange(9, 10));
+        assertThat(read(logOf(List.of(second), null), 0).afterGaps())
+                .as("a log whose start has simply expired")
+                .isEmpty();
+    }
+
+    private record Read(List<Long> offsets, List<OffsetRange> afterGaps) {}
+
     private List<Long> copiedFrom(long offset, @Nullable LogRange served) {
-        var partition = new ListedPartition(orders.rows.key(), "orders", 1, rows.size(), PartitionDeletion.NONE);
+        return read(logOf(rows, served), offset).offsets();
+    }
+
+    private DeletedLog logOf(List<SegmentRecord> segments, @Nullable LogRange served) {
+        var partition = new ListedPartition(orders.rows.key(), "orders", 1, segments.size(), PartitionDeletion.NONE);
+        return DeletedLog.of(partition, segments, served);
+    }
+
+    private Read read(DeletedLog log, long offset) {
         StoragePlugin plugin =
                 StoragePlugin.start("broker", Utils.propsToStringMap(ConfigFile.properties(orders.brokerFile)));
         List<Long> offsets = new ArrayList<>();
         try (RemoteStorage storage = new RemoteStorage(plugin, Duration.ofMinutes(1), Double.POSITIVE_INFINITY);
-                TieredLogReader reader = DeletedLog.of(partition, rows, served).open(storage, offset, () -> {})) {
+                TieredLogReader reader = log.open(storage, offset, () -> {})) {
             for (Record record = reader.next(); record != null; record = reader.next()) {
                 offsets.add(record.offset());
             }
+            return new Read(offsets, List.copyOf(reader.transactionsAfterGaps().values()));
         }
-        return offsets;
     }
 }

@@ -79,6 +79,14 @@ public final class TieredLogReader implements AutoCloseable {
         this.sinceMs = selection.sinceMs();
     }
 
+    /**
+     * Notes that records are missing before the first slice, which the slices cannot show, so that {@link
+     * #transactionsAfterGaps} includes the transactions that may have begun there. Call this before the first record.
+     */
+    public void beginAfterGap() {
+        partial.passGap();
+    }
+
     /** Returns the next record, which is valid until the next call, or null at the end. */
     public @Nullable Record next() {
         try {

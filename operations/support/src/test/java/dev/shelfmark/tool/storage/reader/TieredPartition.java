@@ -108,8 +108,12 @@ public final class TieredPartition {
 
     /** Appends one record to a producer's transaction. */
     public TieredPartition transactional(long producer) {
+        return transactional(producer, 0);
+    }
+
+    public TieredPartition transactional(long producer, int sequence) {
         return append(MemoryRecords.withTransactionalRecords(
-                end, Compression.NONE, producer, (short) 0, 0, epoch, record(end)));
+                end, Compression.NONE, producer, (short) 0, sequence, epoch, record(end)));
     }
 
     public TieredPartition commit(long producer) {
