@@ -177,6 +177,19 @@ final class DumpTest {
     }
 
     @Test
+    void aLeaderWithoutAnEpochForItsStartShowsAnEarlierLogAsItDoesToCheck() throws IOException {
+        orders.write(2).upload();
+        leaderReports(0, 0);
+        orders.shell.logStart("orders", 0, 0, -1);
+        orders.shell.brokers.epochEnds.put(0, 1L);
+        assertThat(dump(BROKERS).notes()).as("a segment that is only cut").allMatch(note -> note.contains("not tiered"));
+
+        orders.write(1).upload();
+
+        assertThat(dump(BROKERS).notes()).anyMatch(note -> note.contains("of an earlier log are not printed"));
+    }
+
+    @Test
     void anOldUncleanElectionLeavesNoEarlierLog() throws IOException {
         orders.write(3).upload();
         orders.elect(2, 0)

@@ -134,9 +134,7 @@ final class TopicDump {
                 SuccessiveLogs all = rows.stream().anyMatch(EarlierLog.mayHave(log))
                         ? SuccessiveLogs.of(TopicRows.withDeleted(listing, partition.key(), rows))
                         : TopicRows.logs(listing, partition.key(), rows);
-                noteEarlier(
-                        partition,
-                        all.servedFrom(log.start(), log.firstEpoch().orElse(-1)).notServed(SegmentRecord::finished));
+                noteEarlier(partition, all.servedBy(log).notServed(SegmentRecord::finished));
             });
         });
     }

@@ -11,6 +11,7 @@ import dev.shelfmark.tool.storage.reader.SegmentFault;
 import dev.shelfmark.tool.storage.reader.SegmentIndexes;
 import dev.shelfmark.tool.storage.reader.TieredLogReader;
 import dev.shelfmark.tool.support.kafka.LogRange;
+import dev.shelfmark.tool.support.log.LogOrigin;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -61,11 +62,12 @@ record DeletedLog(
 
     /**
      * Whether a segment reaches into the offsets that the leader serves, but is older than the log's first leader epoch.
-     * That is how an unclean election looks before the new leader's first upload. An unknown epoch counts as newer.
+     * That is how an unclean election looks before the new leader's first upload. An unknown epoch counts as newer,
+     * so that the operator is warned of deleted records that the copy leaves out.
      */
     private static boolean isDisplaced(SegmentRecord row, LogRange served) {
-        return row.endOffset() >= served.start()
-                && (served.leaderEpoch() < 0 || row.leaderEpochs().lastEpoch() < served.leaderEpoch());
+        int epoch = served.leaderEpoch() < 0 ? Integer.MAX_VALUE : served.leaderEpoch();
+        return new LogOrigin(served.start(), epoch).isNewerThan(row);
     }
 
     /** Returns the slices that contain deleted records. */

@@ -13,12 +13,16 @@ import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.Brokers;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.listing.CatalogueReader;
+import dev.shelfmark.tool.support.log.LeaderLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
@@ -56,8 +60,11 @@ record DeletedTopic(List<DeletedLog> logs, int partitions, boolean hasAbandonedS
             });
             Map<Integer, LogRange> served = TopicRows.logRanges(cluster, partitions);
             Sources sources = new Sources(wanted);
-            rows.forEach((partition, itsRows) ->
-                    sources.add(partition, itsRows, served.get(partition.key().partition())));
+            rows.forEach((partition, itsRows) -> {
+                LogRange range = served.get(partition.key().partition());
+                boolean lacksEpoch = range != null && range.leaderEpoch() < 0;
+                sources.add(partition, itsRows, range, lacksEpoch ? askLeader(cluster, partition) : null);
+            });
             all.add(sources);
         }
         if (catalogue.unreadableRows() > 0) {
@@ -74,6 +81,12 @@ record DeletedTopic(List<DeletedLog> logs, int partitions, boolean hasAbandonedS
         TopicRows.requireOneTopic(
                 usable.stream().map(sources -> sources.partitions().get(0)).toList());
         return usable.get(0);
+    }
+
+    private static @Nullable LeaderLog askLeader(Brokers cluster, ListedPartition partition) {
+        TopicPartition name =
+                new TopicPartition(partition.topicName(), partition.key().partition());
+        return LeaderLog.require(cluster, Set.of(name)).get(name);
     }
 
     /** Chooses among the sources, and warns of the records that cannot be copied. */

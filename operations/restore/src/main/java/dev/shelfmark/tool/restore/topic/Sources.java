@@ -11,6 +11,7 @@ import dev.shelfmark.tool.support.console.Messages;
 import dev.shelfmark.tool.support.failure.CommandException;
 import dev.shelfmark.tool.support.kafka.LogRange;
 import dev.shelfmark.tool.support.log.EarlierLog;
+import dev.shelfmark.tool.support.log.LeaderLog;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -52,12 +53,14 @@ final class Sources {
      *
      * @param rows its live and deleted rows
      * @param range see {@link DeletedLog#of}
+     * @param leader the leader's epochs, which are needed only if the range has none
      */
-    void add(ListedPartition partition, List<SegmentRecord> rows, @Nullable LogRange range) {
+    void add(
+            ListedPartition partition, List<SegmentRecord> rows, @Nullable LogRange range, @Nullable LeaderLog leader) {
         partitions.add(partition);
         SuccessiveLogs logs = SuccessiveLogs.of(rows);
         if (range != null) {
-            logs = logs.servedFrom(range.start(), range.leaderEpoch());
+            logs = leader == null ? logs.servedFrom(range.start(), range.leaderEpoch()) : logs.servedBy(leader);
             served.add(DeletedLog.of(
                     partition, logs.served().stream().filter(wanted::includes).toList(), range));
         }

@@ -140,6 +140,19 @@ final class RestoreTopicPlanTest {
     }
 
     @Test
+    void aKillThatSetsTheNewLogsStartBackDoesNotHideTheEarlierLog() throws IOException {
+        uploaded(9, 8, 7);
+        leaderStartsAt(0, -1);
+        orders.shell.brokers.epochEnds.put(0, 1L);
+
+        assertThat(orders.shell
+                        .runConfigured("check --bootstrap-server broker:9092")
+                        .err())
+                .contains("shelfmark restore topic --topic orders");
+        assertThat(plan(withoutKafka()).exits(PASSED).out().lines()).contains("0,5,0,0");
+    }
+
+    @Test
     void anOldUncleanElectionOffersNoSecondLog() throws IOException {
         orders.write(3).upload(row -> row.finishedVersion(1));
         orders.elect(2, 0);

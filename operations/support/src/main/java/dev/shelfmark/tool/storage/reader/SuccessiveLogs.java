@@ -1,6 +1,8 @@
 package dev.shelfmark.tool.storage.reader;
 
 import dev.shelfmark.store.SegmentRecord;
+import dev.shelfmark.tool.support.log.EarlierLog;
+import dev.shelfmark.tool.support.log.LeaderLog;
 import dev.shelfmark.tool.support.log.LogOrigin;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -100,6 +102,19 @@ public final class SuccessiveLogs {
         return new OffsetRange(
                 rows.stream().mapToLong(row -> firstRange(row).start()).min().orElseThrow(),
                 rows.stream().mapToLong(SegmentRecord::endOffset).max().orElseThrow() + 1);
+    }
+
+    /**
+     * Like {@link #servedFrom}, but finds an earlier log wherever {@link EarlierLog} does, even if the leader has no epoch
+     * for its start. Such a leader needs a segment that is wholly abandoned to show one, because a segment that is only
+     * cut holds the log's records from before the leader's epochs.
+     */
+    public SuccessiveLogs servedBy(LeaderLog log) {
+        if (log.firstEpoch().isEmpty() && logs.stream().flatMap(List::stream).noneMatch(EarlierLog.mayHave(log))) {
+            return servedFrom(log.start(), -1);
+        }
+        LogOrigin origin = LogOrigin.of(log);
+        return servedFrom(origin.start(), origin.epoch());
     }
 
     /**
