@@ -112,8 +112,8 @@ final class SilentLeadersBrokerTest {
                         // So that the controller keeps the suspended broker as the leader.
                         .nodeConfig("broker.session.timeout.ms", "900000")
                         .startAsNew(catalogue)) {
-            // Kafka's admin client may try the suspended broker many times in a row, for five seconds each, before it has
-            // a connection to the other. About one client in twelve needs longer than the command's half a minute.
+            // Kafka's admin client may try the suspended broker many times in a row, for five seconds each, before it
+            // connects to the other. About one client in twelve needs longer than the command's half a minute.
             Map<String, String> patient = new HashMap<>(catalogue.ownerSettings());
             patient.put("kafka.default.api.timeout.ms", "180000");
             connect(patient, cluster);
