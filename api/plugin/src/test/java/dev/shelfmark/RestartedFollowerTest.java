@@ -202,9 +202,8 @@ final class RestartedFollowerTest {
         assertThat(topicsWithReadFiles).containsExactly("added");
         assertThat(Plugins.metrics(broker))
                 .containsEntry("calls-total[highest-offset]", 1.0)
-                .allSatisfy((name, value) -> assertThat(name.contains("fail") ? value : 0)
-                        .as(name)
-                        .isZero());
+                .allSatisfy((name, value) ->
+                        assertThat(name.contains("fail") ? value : 0).as(name).isZero());
     }
 
     @Test

@@ -221,7 +221,8 @@ final class Cluster {
             }
             replica.logStart = start;
             replica.savedLogStart = replica.logStart;
-            // Kafka keeps this offset here too. Forgetting it stands for the guide's steps for turning tiering on again.
+            // Kafka keeps this offset here too. Forgetting it stands for the guide's steps for turning tiering on
+            // again.
             replica.highestTiered = -1;
         }
         deleteAllSegments(partition);

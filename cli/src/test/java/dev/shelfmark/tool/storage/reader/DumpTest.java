@@ -182,7 +182,9 @@ final class DumpTest {
         leaderReports(0, 0);
         orders.shell.logStart("orders", 0, 0, -1);
         orders.shell.brokers.epochEnds.put(0, 1L);
-        assertThat(dump(BROKERS).notes()).as("a segment that is only cut").allMatch(note -> note.contains("not tiered"));
+        assertThat(dump(BROKERS).notes())
+                .as("a segment that is only cut")
+                .allMatch(note -> note.contains("not tiered"));
 
         orders.write(1).upload();
 

@@ -247,9 +247,10 @@ final class LostOffsets {
                         + gap.partition().topicPartition() + atAnEnd);
             }
             lossOfEarlierLog(gap, gaps)
-                    .ifPresent(loss -> session.print(
-                            verb + loss + " of " + gap.partition().topicPartition()
-                                    + ", which Kafka deletes once the next leader has moved the log's start past the gap"));
+                    .ifPresent(
+                            loss -> session.print(
+                                    verb + loss + " of " + gap.partition().topicPartition()
+                                            + ", which Kafka deletes once the next leader has moved the log's start past the gap"));
         }
     }
 

@@ -79,7 +79,8 @@ record RepairPlan(
     /** Returns the two options with which a recovery goes on in spite of an earlier log, without a full stop. */
     String waysPastEarlierLog(String clusterId) {
         return "If the brokers have lost their disks, or an unclean election has abandoned these records, add"
-                + " --accept-data-loss " + clusterId + ", which keeps the earlier log. Read the plan before you add --yes,"
+                + " --accept-data-loss " + clusterId
+                + ", which keeps the earlier log. Read the plan before you add --yes,"
                 + " because that option also gives up every gap of every selected topic, and a gap at the start of a"
                 + " log costs the earlier log's segments that end within that gap. If you do not need the earlier log,"
                 + " add --retire "

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 abstract class FollowerScenarios extends KafkaScenarios {
 
     /** Each partition's first poll races with its first fetch, so a few partitions could pass by luck. */
-    private static final List<Integer> PARTITIONS = IntStream.range(0, 24).boxed().toList();
+    private static final List<Integer> PARTITIONS =
+            IntStream.range(0, 24).boxed().toList();
 
     /** Where the unclean election cuts the log, which is inside its second segment. */
     private static final int CUT = 70;

@@ -10,7 +10,6 @@ import dev.shelfmark.store.StoreException;
 import dev.shelfmark.store.admin.Excerpt;
 import dev.shelfmark.store.admin.Pages;
 import dev.shelfmark.store.admin.PartitionScan;
-import dev.shelfmark.tool.support.log.Actor;
 import dev.shelfmark.tool.support.log.Gap;
 import dev.shelfmark.tool.support.log.GivenUpGaps;
 import java.util.ArrayList;
