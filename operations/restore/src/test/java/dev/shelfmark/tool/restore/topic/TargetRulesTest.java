@@ -58,6 +58,7 @@ final class TargetRulesTest {
                 new ListedPartition(
                         new PartitionKey("c", UUID.randomUUID(), 0), "orders", 1, 0, PartitionDeletion.NONE),
                 List.of(new ReconstructedLog.Slice(segment, new OffsetRange(0, 9))),
+                0,
                 9,
                 List.of());
         TargetRules.Needs needs = TargetRules.Needs.of(1, List.of(new PartitionPlan(log, Set.of(), false, nanos)), now);
