@@ -22,6 +22,7 @@ import org.jdbi.v3.core.Jdbi;
 import org.jdbi.v3.core.JdbiException;
 import org.jdbi.v3.core.statement.SqlStatements;
 import org.jdbi.v3.core.statement.StatementExceptions;
+import org.jdbi.v3.core.statement.TemplateEngine;
 import org.jdbi.v3.core.statement.Update;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
@@ -41,7 +42,7 @@ public final class Database implements AutoCloseable {
     private final ConnectionPool pool;
     private final JdbcStoreConfig config;
     private final StoreContext context;
-    private final Jdbi jdbi;
+    private volatile @Nullable Jdbi jdbi;
     private @Nullable Database longTimeouts;
     private volatile Supplier<Optional<Duration>> requestLimit = Optional::empty;
 
@@ -62,13 +63,28 @@ public final class Database implements AutoCloseable {
     public Database(JdbcStoreConfig config, StoreContext context) {
         this.dataSource = new PostgresDataSource(config, context.role(), context.applicationName());
         this.pool = new ConnectionPool(dataSource, config, context);
-        this.jdbi = createJdbi(pool, config.schema());
         this.config = config;
         this.context = context;
     }
 
+    /**
+     * Creates Jdbi on first use, because it loads hundreds of classes, and a broker opens the store on the thread that
+     * starts it. If two threads race, both instances work alike.
+     */
+    private Jdbi jdbi() {
+        Jdbi known = jdbi;
+        if (known == null) {
+            known = createJdbi(pool, config.schema());
+            jdbi = known;
+        }
+        return known;
+    }
+
     private static Jdbi createJdbi(ConnectionPool pool, SchemaName schema) {
-        Jdbi jdbi = Jdbi.create(pool::borrow).define("schema", schema.quoted()).addCustomizer(new WarningLogger());
+        Jdbi jdbi = Jdbi.create(pool::borrow)
+                .setTemplateEngine(TemplateEngine.NOP)
+                .setSqlParser(new Placeholders(schema))
+                .addCustomizer(new WarningLogger());
         // The pool rolls back an open transaction. Jdbi's check for one would fail on a broken connection.
         jdbi.getConfig(Handles.class).setForceEndTransactions(false);
         // Keep bound values out of error messages and telemetry, because custom metadata may contain encryption keys.
@@ -272,7 +288,7 @@ public final class Database implements AutoCloseable {
      * @throws SQLException the driver's own exception, even if Jdbi has wrapped it
      */
     public <T> T withConnection(Session.Work<T> work) throws SQLException {
-        try (Handle handle = jdbi.open()) {
+        try (Handle handle = jdbi().open()) {
             try {
                 Optional<Duration> limit = requestLimit();
                 return limit.isEmpty() ? work.run(new Session(handle)) : runWithin(limit.get(), handle, work);
