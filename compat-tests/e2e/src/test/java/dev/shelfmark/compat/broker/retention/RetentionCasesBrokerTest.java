@@ -43,6 +43,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -50,6 +52,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("long-kafka")
 @Order(1) // It takes longest, and would otherwise run on its own at the end.
 @Timeout(1500)
+@Execution(ExecutionMode.CONCURRENT)
 final class RetentionCasesBrokerTest {
 
     private static final int RECORDS = 800;
