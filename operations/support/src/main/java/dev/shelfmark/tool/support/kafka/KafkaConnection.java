@@ -35,10 +35,7 @@ public record KafkaConnection(String bootstrapServers, Properties clientProperti
     private static final String REQUEST_TIMEOUT = "request.timeout.ms";
     private static final String CALL_TIMEOUT = "default.api.timeout.ms";
 
-    /**
-     * Short enough that a call has time to try another broker. The client only gives up on a broker that accepts
-     * connections but never answers, such as a suspended one, after twice this time.
-     */
+    /** Short enough that a call has time to try another broker if the first one hangs. */
     private static final int REQUEST_TIMEOUT_MS = 5_000;
 
     private static final int CALL_TIMEOUT_MS = 30_000;
@@ -92,8 +89,15 @@ public record KafkaConnection(String bootstrapServers, Properties clientProperti
         return number(CALL_TIMEOUT, Math.max(CALL_TIMEOUT_MS, requestTimeoutMs()));
     }
 
+    /**
+     * Creates the admin client. While that client fetches its first metadata, it can wait indefinitely for a broker that
+     * accepts the connection but never answers, such as a suspended one. It does try another broker once it has closed
+     * the connection as idle, and no healthy request is silent for longer than its timeout.
+     */
     Admin admin() {
-        return create(() -> Admin.create(settings()));
+        Map<String, Object> settings = settings();
+        settings.putIfAbsent("connections.max.idle.ms", 2L * requestTimeoutMs());
+        return create(() -> Admin.create(settings));
     }
 
     /** Creates the client of {@link DirectRequests}, which keeps its own time limits. */
