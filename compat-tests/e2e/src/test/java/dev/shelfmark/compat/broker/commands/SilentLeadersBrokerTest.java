@@ -21,7 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -112,11 +111,7 @@ final class SilentLeadersBrokerTest {
                         // So that the controller keeps the suspended broker as the leader.
                         .nodeConfig("broker.session.timeout.ms", "900000")
                         .startAsNew(catalogue)) {
-            // Kafka's admin client may try the suspended broker many times in a row, for five seconds each, before it
-            // connects to the other. About one client in twelve needs longer than the command's half a minute.
-            Map<String, String> patient = new HashMap<>(catalogue.ownerSettings());
-            patient.put("kafka.default.api.timeout.ms", "180000");
-            connect(patient, cluster);
+            connect(catalogue.ownerSettings(), cluster);
             TieredTopic damaged = tier(cluster, TopicSpec.named("damaged", 2));
             tier(cluster, TopicSpec.named("stuck", 1).partitions(100));
             deleteObjects(damaged);

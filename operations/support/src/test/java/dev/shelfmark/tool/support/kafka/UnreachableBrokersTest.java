@@ -14,10 +14,16 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
@@ -126,6 +132,31 @@ class UnreachableBrokersTest {
             assertGivenUp(brokers::registeredBrokers, "did not answer a client with security.protocol=PLAINTEXT");
             assertGivenUp(brokers.metadataTopic()::describe);
             assertGivenUp(() -> brokers.metadataTopic().write(topic -> topic.accept(0, new byte[1])));
+        }
+    }
+
+    /** Chance decides which broker a client tries first, and whether Kafka's client would leave it, so this needs many. */
+    @Test
+    @Timeout(120)
+    void aBrokerThatHangsKeepsNoClientFromTheOtherOne() throws InterruptedException, ExecutionException {
+        Callable<String> client = UnreachableBrokersTest::clusterIdBesideAHangingBroker;
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try {
+            for (Future<String> answer : threads.invokeAll(Collections.nCopies(50, client))) {
+                assertThat(answer.get()).isEqualTo("c");
+            }
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    private static String clusterIdBesideAHangingBroker() throws IOException {
+        try (BrokerStandIn healthy = new BrokerStandIn();
+                ServerSocket hanging = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            String both = healthy.address() + ",127.0.0.1:" + hanging.getLocalPort();
+            try (KafkaBrokers brokers = new KafkaBrokers(new KafkaConnection(both, new Properties()), line -> {})) {
+                return brokers.clusterId();
+            }
         }
     }
 
