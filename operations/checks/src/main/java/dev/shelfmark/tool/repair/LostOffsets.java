@@ -42,6 +42,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -238,19 +239,22 @@ final class LostOffsets {
     }
 
     private void print(String verb, List<Gap> gaps) {
+        String when = " once the next leader has moved the log's start past the gap";
         for (Gap gap : gaps) {
-            if (gap.position() != Position.ON_DISK) {
+            TopicPartition partition = gap.partition().topicPartition();
+            Optional<String> alsoLost = lossOfEarlierLog(gap, gaps).map(loss -> loss + " of " + partition);
+            if (gap.position() == Position.ON_DISK) {
+                // Nothing is given up yet, so there is still time.
+                alsoLost.ifPresent(loss -> session.progress()
+                        .warning("Kafka deletes " + loss + when + " at offsets " + gap.start() + " to " + gap.last()
+                                + ". If you need those records, save them now (" + EarlierLog.GUIDE + ")"));
+            } else {
                 String atAnEnd = gap.isInner()
                         ? ""
                         : ", at an end of the tiered log (docs/guides/repair.md#if-the-first-or-last-segment-is-lost)";
-                session.print(verb + "offsets " + gap.start() + " to " + gap.last() + " of "
-                        + gap.partition().topicPartition() + atAnEnd);
+                session.print(verb + "offsets " + gap.start() + " to " + gap.last() + " of " + partition + atAnEnd);
+                alsoLost.ifPresent(loss -> session.print(verb + loss + ", which Kafka deletes" + when));
             }
-            lossOfEarlierLog(gap, gaps)
-                    .ifPresent(
-                            loss -> session.print(
-                                    verb + loss + " of " + gap.partition().topicPartition()
-                                            + ", which Kafka deletes once the next leader has moved the log's start past the gap"));
         }
     }
 

@@ -84,8 +84,9 @@ record RepairPlan(
                 + " because that option also gives up every gap of every selected topic, and a gap at the start of a"
                 + " log costs the earlier log's segments that end within that gap. If you do not need the earlier log,"
                 + " add --retire "
-                + Shell.quote(String.join(",", topicsWithEarlierLog)) + " --include EARLIER_LOG instead ("
-                + EarlierLog.GUIDE + ")";
+                + Shell.quote(String.join(",", topicsWithEarlierLog)) + " --include EARLIER_LOG instead. That gives up"
+                + " the whole earlier log of each selected partition of all topics in --retire, together with their"
+                + " lost segments and gaps (" + EarlierLog.GUIDE + ")";
     }
 
     /** Explains why tiered storage must remain paused after the repair, or returns empty if it may resume. */

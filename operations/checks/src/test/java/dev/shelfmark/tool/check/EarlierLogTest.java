@@ -271,7 +271,8 @@ final class EarlierLogTest extends TieredCluster {
 
         assertThat(words(repair(options).exits(1)))
                 .contains("segments without a row", "add" + LOSE + ", which keeps the earlier log")
-                .contains("unclean election", "every gap of every selected topic", "add" + GIVE_UP);
+                .contains("unclean election", "every gap of every selected topic", "add" + GIVE_UP)
+                .contains("the whole earlier log of each selected partition of all topics in --retire");
 
         assertThat(repair(options + LOSE).err()).contains("verified 1 partition");
         assertThat(earlier).allMatch(row -> state(row) == COPY_SEGMENT_FINISHED);
@@ -330,6 +331,22 @@ final class EarlierLogTest extends TieredCluster {
         String options = GIVE_UP + " --yes" + (paused == Paused.NOTHING ? "" : LOSE);
         assertThat(repair(options).exits(0).err())
                 .contains("gave up offsets 0 to 199", "gave up the earlier log of orders-7 (900 offsets");
+    }
+
+    @Test
+    void aFirstSegmentThatOnlyTheLeadersDiskHasIsAWarningToSaveIt() {
+        tier(2, 0, 900);
+        tier(NEW_EPOCH, 100, 400);
+        startAgain(0, 0);
+        shell.brokers.logRanges.put(PARTITION, new LogRange(0, NEW_EPOCH, 400));
+        latestTiered(399);
+
+        Result repair = repair(" --retire orders --yes");
+
+        assertThat(rows()).allMatch(SegmentRecord::finished);
+        assertThat(words(repair))
+                .contains("warning: Kafka deletes 100 offsets in 1 segment of the earlier log (offsets 0 to 99) of"
+                        + " orders-7 once the next leader");
     }
 
     @Test
