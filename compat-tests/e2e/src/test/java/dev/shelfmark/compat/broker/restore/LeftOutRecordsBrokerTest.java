@@ -123,11 +123,15 @@ final class LeftOutRecordsBrokerTest {
                 }
             }
 
+            List<String> warnings = List.of(
+                    "within offsets 0 to " + (starts.get(1) - 1) + " of partition 0 does not end",
+                    "within offsets " + starts.get(2) + " to 299 of partition 0 is copied, but",
+                    "within offsets 307 to " + lastTiered + " of partition 0 does not end");
+            assertThat(restore(cluster, "--skip-missing").exits(0).output()).contains(warnings);
             assertThat(restore(cluster, "--skip-missing").exits(0).output())
-                    .contains(
-                            "within offsets 0 to " + (starts.get(1) - 1) + " of partition 0 does not end",
-                            "within offsets " + starts.get(2) + " to 299 of partition 0 is copied, but",
-                            "within offsets 307 to " + lastTiered + " of partition 0 does not end");
+                    .as("a run that continues a copy")
+                    .contains("already has the first")
+                    .contains(warnings);
         }
     }
 

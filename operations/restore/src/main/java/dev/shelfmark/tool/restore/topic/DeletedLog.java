@@ -113,11 +113,11 @@ record DeletedLog(
                 abandoned);
     }
 
-    /** Opens a reader for the committed records between offset {@code from} and {@link #end}. */
-    TieredLogReader open(RemoteStorage storage, long from, Runnable beforeEachBatch) {
+    /** Opens a reader for the committed records before {@link #end}. */
+    TieredLogReader open(RemoteStorage storage, Runnable beforeEachBatch) {
         TieredLogReader reader = new TieredLogReader(
-                storage, partition, slices, RecordSelection.committed(new OffsetRange(from, end)), beforeEachBatch);
-        if (!slices.isEmpty() && Math.max(from, start) < slices.get(0).offsets().start()) {
+                storage, partition, slices, RecordSelection.committed(new OffsetRange(0, end)), beforeEachBatch);
+        if (!slices.isEmpty() && start < slices.get(0).offsets().start()) {
             reader.beginAfterGap();
         }
         return reader;

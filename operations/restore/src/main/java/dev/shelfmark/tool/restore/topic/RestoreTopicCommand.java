@@ -278,11 +278,9 @@ public final class RestoreTopicCommand extends InspectCommand {
 
     private void restore(DeletedTopic topic, List<PartitionPlan> plans, TargetTopic target) {
         List<DeletedLog> logs = plans.stream().map(PartitionPlan::available).toList();
-        Map<Integer, TargetTopic.Position> positions = target.inspect(
+        Map<Integer, Long> alreadyCopied = target.inspect(
                 TargetRules.Needs.of(topic.partitions(), plans, context().now()), logs);
-        long before = positions.values().stream()
-                .mapToLong(TargetTopic.Position::records)
-                .sum();
+        long before = alreadyCopied.values().stream().mapToLong(Long::longValue).sum();
         if (before > 0) {
             progress()
                     .line(to + " already has the first " + Formats.count(before, "record")
@@ -296,7 +294,7 @@ public final class RestoreTopicCommand extends InspectCommand {
             return;
         }
         for (DeletedLog log : logs) {
-            TargetTopic.Copied copied = target.copy(log, Objects.requireNonNull(positions.get(log.number())));
+            TargetTopic.Copied copied = target.copy(log, Objects.requireNonNull(alreadyCopied.get(log.number())));
             progress().line(to + "-" + log.number() + " has " + Formats.count(copied.records(), "record"));
             copied.openTransactions().forEach((producer, offsets) -> warnOfOpenTransaction(log, producer, offsets));
             copied.afterGaps().forEach((producer, offsets) -> warnOfTransactionAfterGap(log, producer, offsets));

@@ -16,7 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
@@ -56,19 +56,11 @@ final class TargetTopic {
     }
 
     /**
-     * How much of a partition has been copied.
-     *
-     * @param records the number of records in the target partition
-     * @param nextSourceOffset the offset in the source that follows the last copied record
-     */
-    record Position(long records, long nextSourceOffset) {}
-
-    /**
-     * Checks the topic's settings and contents, and returns how much of each log has been copied, by partition number.
+     * Checks the topic's settings and contents, and returns how many records of each log it has, by partition number.
      *
      * @throws CommandException if the topic does not exist, would lose records, or holds other records
      */
-    Map<Integer, Position> inspect(TargetRules.Needs needs, List<DeletedLog> logs) {
+    Map<Integer, Long> inspect(TargetRules.Needs needs, List<DeletedLog> logs) {
         TopicDescription topic = kafka.describe(List.of(name)).stream()
                 .findFirst()
                 .orElseThrow(() -> CommandException.refused("there is no topic " + name
@@ -81,44 +73,44 @@ final class TargetTopic {
         }
         Map<TopicPartition, LogRange> ranges = new ReplicationWait(kafka, name, 0, checkpoint)
                 .await(Maps.toMap(KafkaClients.partitions(topic), partition -> 0L), Deadline.in(IDLE_LIMIT));
-        Map<Integer, Position> positions = new HashMap<>();
+        Map<Integer, Long> copied = new HashMap<>();
         for (DeletedLog log : logs) {
             TopicPartition partition = new TopicPartition(name, log.number());
             LogRange range = ranges.get(partition);
             if (range == null || range.start() != 0) {
                 throw notEmpty(partition, 0);
             }
-            positions.put(log.number(), range.end() == 0 ? new Position(0, 0) : compare(log, partition, range.end()));
+            copied.put(log.number(), range.end() == 0 ? 0 : compare(log, partition, range.end()));
         }
-        return positions;
+        return copied;
     }
 
-    /** Checks that the records in a target partition are a prefix of its source, and returns where to continue. */
-    private Position compare(DeletedLog log, TopicPartition partition, long records) {
-        AtomicReference<Position> matched = new AtomicReference<>(new Position(0, 0));
+    /** Checks that the records in a target partition are a prefix of its source, and returns their number. */
+    private long compare(DeletedLog log, TopicPartition partition, long records) {
+        AtomicLong matched = new AtomicLong();
         kafka.consume("read " + partition, Map.of("isolation.level", "read_uncommitted"), consumer -> {
             consumer.assign(List.of(partition));
             consumer.seek(partition, 0);
-            try (TieredLogReader source = log.open(storage, 0, checkpoint)) {
+            try (TieredLogReader source = log.open(storage, checkpoint)) {
                 matched.set(compare(source, consumer, partition, records));
             }
         });
-        return Objects.requireNonNull(matched.get());
+        return matched.get();
     }
 
-    private Position compare(
+    private long compare(
             TieredLogReader source, KafkaConsumer<byte[], byte[]> consumer, TopicPartition partition, long records) {
-        Position position = new Position(0, 0);
-        while (position.records() < records) {
+        long matched = 0;
+        while (matched < records) {
             for (ConsumerRecord<byte[], byte[]> copy : poll(consumer, partition)) {
                 Record original = source.next();
-                if (original == null || copy.offset() != position.records() || !isCopy(copy, original)) {
-                    throw notEmpty(partition, position.records());
+                if (original == null || copy.offset() != matched || !isCopy(copy, original)) {
+                    throw notEmpty(partition, matched);
                 }
-                position = new Position(copy.offset() + 1, original.offset() + 1);
+                matched++;
             }
         }
-        return position;
+        return matched;
     }
 
     private ConsumerRecords<byte[], byte[]> poll(KafkaConsumer<byte[], byte[]> consumer, TopicPartition partition) {
@@ -155,12 +147,18 @@ final class TargetTopic {
      */
     record Copied(long records, Multimap<Long, OffsetRange> openTransactions, Multimap<Long, OffsetRange> afterGaps) {}
 
-    /** Appends the records of a log that the target lacks, and waits until all in-sync replicas have them. */
-    Copied copy(DeletedLog log, Position from) {
+    /**
+     * Appends the records of a log that the target lacks, and waits until all in-sync replicas have them. A run that
+     * continues a copy reads the log from its start too, because only that shows which transactions a gap has cut.
+     */
+    Copied copy(DeletedLog log, long alreadyCopied) {
         TopicPartition partition = new TopicPartition(name, log.number());
-        try (TieredLogReader source = log.open(storage, from.nextSourceOffset(), checkpoint)) {
+        try (TieredLogReader source = log.open(storage, checkpoint)) {
+            for (long skipped = 0; skipped < alreadyCopied; skipped++) {
+                Objects.requireNonNull(source.next());
+            }
             long records = kafka.withOrderedProducer("write to " + partition, PRODUCER_DEFAULTS, producer -> {
-                OrderedWriter writer = new OrderedWriter(producer, partition, from.records());
+                OrderedWriter writer = new OrderedWriter(producer, partition, alreadyCopied);
                 for (Record record = source.next(); record != null; record = source.next()) {
                     writer.append(record);
                 }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which records a copy gets, wherever it continues, although a transaction index lacks an abort. */
+/** Which records a copy gets, although a transaction index lacks an abort. */
 class DeletedLogTest {
     private final TieredPartition orders;
     private final List<SegmentRecord> rows = new ArrayList<>();
@@ -40,22 +40,20 @@ class DeletedLogTest {
     }
 
     @Test
-    void noRunCopiesAnAbortedRecord() {
-        assertThat(copiedFrom(0, null)).containsExactly(1L, 3L, 6L);
-        assertThat(copiedFrom(2, null)).containsExactly(3L, 6L);
-        assertThat(copiedFrom(4, null)).containsExactly(6L);
+    void noAbortedRecordIsCopied() {
+        assertThat(copied(null)).containsExactly(1L, 3L, 6L);
     }
 
     @Test
     void theMarkerMayBeAmongTheRecordsThatAreStillServed() {
-        assertThat(copiedFrom(0, new LogRange(2, 0, 8))).containsExactly(1L);
+        assertThat(copied(new LogRange(2, 0, 8))).containsExactly(1L);
     }
 
     @Test
     void aMarkerBehindAGapDecidesNothingBeforeTheGap() {
         rows.remove(1);
 
-        assertThat(copiedFrom(0, null)).containsExactly(6L);
+        assertThat(copied(null)).containsExactly(6L);
     }
 
     @Test
@@ -64,16 +62,16 @@ class DeletedLogTest {
         SegmentRecord second = orders.transactional(9, 1).commit(9).upload();
         DeletedLog skipping = logOf(List.of(first, second), null).without(Set.of(first));
 
-        assertThat(read(skipping, 0).afterGaps()).containsExactly(new OffsetRange(9, 10));
-        assertThat(read(logOf(List.of(second), null), 0).afterGaps())
+        assertThat(read(skipping).afterGaps()).containsExactly(new OffsetRange(9, 10));
+        assertThat(read(logOf(List.of(second), null)).afterGaps())
                 .as("a log whose start has simply expired")
                 .isEmpty();
     }
 
     private record Read(List<Long> offsets, List<OffsetRange> afterGaps) {}
 
-    private List<Long> copiedFrom(long offset, @Nullable LogRange served) {
-        return read(logOf(rows, served), offset).offsets();
+    private List<Long> copied(@Nullable LogRange served) {
+        return read(logOf(rows, served)).offsets();
     }
 
     private DeletedLog logOf(List<SegmentRecord> segments, @Nullable LogRange served) {
@@ -81,12 +79,12 @@ class DeletedLogTest {
         return DeletedLog.of(partition, segments, served);
     }
 
-    private Read read(DeletedLog log, long offset) {
+    private Read read(DeletedLog log) {
         StoragePlugin plugin =
                 StoragePlugin.start("broker", Utils.propsToStringMap(ConfigFile.properties(orders.brokerFile)));
         List<Long> offsets = new ArrayList<>();
         try (RemoteStorage storage = new RemoteStorage(plugin, Duration.ofMinutes(1), Double.POSITIVE_INFINITY);
-                TieredLogReader reader = log.open(storage, offset, () -> {})) {
+                TieredLogReader reader = log.open(storage, () -> {})) {
             for (Record record = reader.next(); record != null; record = reader.next()) {
                 offsets.add(record.offset());
             }
