@@ -43,12 +43,12 @@ public record StalledJoins(Broker broker) {
     }
 
     private void stall(TieredTopic topic, Runnable join) {
-        String error = "Error building remote log auxiliary state for " + topic.partition(0);
+        // A join also fails for other reasons, such as a plugin that has not reached its database yet.
+        String error = "RemoteStorageException: cannot read " + topic.name() + "-" + topic.id() + "/0/";
         int earlier = broker.logLines(error).size();
         broker.storage().of(topic.name()).failAt(StoragePoint.BEFORE_INDEX_READ);
         join.run();
-        // The first attempt may have failed for another reason, such as a partition that was not announced yet.
-        eventually("the join to stall", () -> assertThat(broker.logLines(error)).hasSizeGreaterThan(earlier + 2));
+        eventually("the join to stall", () -> assertThat(broker.logLines(error)).hasSizeGreaterThan(earlier + 1));
     }
 
     public void correctAccess(TieredTopic topic) {
