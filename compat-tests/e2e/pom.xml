@@ -207,6 +207,13 @@
       </properties>
     </profile>
     <profile>
+      <!-- The longest classes start first, and three of them leave almost half of the CPU time unused. -->
+      <id>long-commands</id>
+      <properties>
+        <tests.at.once>4</tests.at.once>
+      </properties>
+    </profile>
+    <profile>
       <!-- These tests start few brokers, and mostly wait for the next run of Kafka's periodic tasks. -->
       <id>long-kafka</id>
       <properties>

@@ -45,6 +45,7 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,6 +57,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * those, and the cure replaces them under load although it is killed. Until then, a migration advises no restart.
  */
 @Tag("long-commands")
+@Order(1) // It takes long, and would otherwise run on its own at the end.
 @Timeout(1200)
 final class ReplicasBrokerTest {
 

@@ -34,6 +34,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Broker 2 of three gets replicas while it cannot read the bucket, and is restarted to correct that. */
 @Tag("long-commands")
+@Order(1) // It takes long, and would otherwise run on its own at the end.
 @Timeout(1200)
 @ParameterizedClass(name = "{0}")
 @MethodSource("clusters")
