@@ -97,7 +97,8 @@ final class LeftOutRecordsBrokerTest {
                         .catalogue(catalogue.brokerProperties())
                         .startAsNew(catalogue)) {
             TieredTopic topic = cluster.create(TopicSpec.named("orders", 1));
-            cluster.create(new TopicSpec("copy", List.of(List.of(1)), Map.of("retention.ms", "-1")));
+            TieredTopic target =
+                    cluster.create(new TopicSpec("copy", List.of(List.of(1)), Map.of("retention.ms", "-1")));
             try (Ledger ledger = new Ledger(topic, 0)) {
                 // The markers are at offsets 300 and 306, and the last one stays in the active segment.
                 ledger.commit(300).commit(5).commit(200);
@@ -128,10 +129,12 @@ final class LeftOutRecordsBrokerTest {
                     "within offsets " + starts.get(2) + " to 299 of partition 0 is copied, but",
                     "within offsets 307 to " + lastTiered + " of partition 0 does not end");
             assertThat(restore(cluster, "--skip-missing").exits(0).output()).contains(warnings);
+            long copied = target.offsets(0).end();
             assertThat(restore(cluster, "--skip-missing").exits(0).output())
                     .as("a run that continues a copy")
                     .contains("already has the first")
                     .contains(warnings);
+            assertThat(target.offsets(0).end()).isEqualTo(copied);
         }
     }
 
